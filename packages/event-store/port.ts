@@ -101,6 +101,12 @@ export interface EventStore extends Backlogs, Partial<Removing>, Partial<StoreCl
   /** Streams whose names start with `prefix` and follow `after`, in the order of names. */
   listStreams(prefix: string, after: string, limit: number): Promise<{ stream: string; version: Version }[]>;
 
+  /**
+   * Streams whose names start with `prefix` and that began before a position of `readAll`, the newest first. The work is bounded,
+   * so a page may be short or empty although `next` is set.
+   */
+  listNewestStreams(prefix: string, before: number, limit: number): Promise<NewestStreams>;
+
   /** Deletes inbox rows and responses that are older than these instants (epoch ms). */
   prune(before: { inbox: number; answers: number }): Promise<void>;
 
@@ -108,6 +114,13 @@ export interface EventStore extends Backlogs, Partial<Removing>, Partial<StoreCl
   ping(): Promise<void>;
 
   close(): Promise<void>;
+}
+
+export interface NewestStreams {
+  /** Each stream with the position of its first event. */
+  streams: { stream: string; position: number }[];
+  /** The `before` of the next page. It is absent if no older stream is left. */
+  next?: number | undefined;
 }
 
 /** What retention needs of a store. */

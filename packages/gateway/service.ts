@@ -224,7 +224,7 @@ export function gateway(
     interruptWaits,
     unreadyReasons: untilReached(readiness),
     readinessDetails: async () => ({
-      services: await readiness(),
+      ...(await readiness()),
       load: requests.load,
       ...(tokens.keys && { keys: tokens.keys() }),
     }),
@@ -339,7 +339,7 @@ function createPrepare(
 function untilReached(readiness: ReturnType<typeof createReadinessCheck>): () => Promise<string[]> {
   let reached = false;
   return async () => {
-    reached ||= Object.values(await readiness()).includes('ready');
+    reached ||= Object.values((await readiness()).services).includes('ready');
     return reached ? [] : ['no service was ready yet'];
   };
 }

@@ -43,7 +43,7 @@ export function aboutScoped(scoped: string): { correlationid: string; tenant?: s
 export function scopedTarget(
   scoped: string,
   path: (id: string) => string,
-  query: { at?: string | undefined } = {},
+  query: Record<string, string | undefined> = {},
 ): string {
   const fields = Object.entries({ ...query, tenant: tenantOf(scoped) }).filter(([, value]) => value !== undefined);
   const tail = fields.map(([name, value = '']) => `${name}=${encodeURIComponent(value)}`).join('&');

@@ -1,6 +1,7 @@
 import type { TokenSubject } from '@tradewind/chassis/jose/issuer.ts';
 import { cacheToken } from '@tradewind/client/cache-token.ts';
 import type { ClientReply, ClientRequest } from '@tradewind/client/client.ts';
+import type { Get } from '@tradewind/console/incidents/observe.ts';
 import { operatorName } from '@tradewind/run/os/operator-name.ts';
 import type { Command } from 'commander';
 import { ChangeOutcome } from './change-outcome.ts';
@@ -135,6 +136,12 @@ export async function useApi<T>(
     await client.close();
     await gateway.close();
   }
+}
+
+/** Returns a function for questions whose answers are optional. A service that is down is asked only once. */
+export function toGet(api: OperatorApi): Get {
+  api.stopRetrying();
+  return <Body>(path: string) => api.request<Body>({ method: 'GET', path }).catch(() => undefined);
 }
 
 /** Returns the caller that `--customer` and `--roles` name; undefined for the operator. */

@@ -26,6 +26,7 @@ const LOADERS = new Map<string, () => Promise<AddBuiltIn>>([
   ['sagas', async () => (await import('./commands/sagas/sagas.ts')).sagas],
   ['projections', async () => (await import('./commands/projections/projections.ts')).projections],
   ['dead-letters', async () => (await import('./commands/dead-letters.ts')).deadLetters],
+  ['schedules', async () => (await import('./commands/schedules.ts')).schedules],
   ['workers', async () => (await import('./commands/workers.ts')).workers],
   ['parked', async () => (await import('./commands/parked.ts')).parked],
   ['events', async () => (await import('./commands/events.ts')).events],

@@ -39,7 +39,7 @@ orders-7d9c5f6b8-abcde    ready                                       log
 payments-7d9c5f6b8-abcde  store-unavailable for 40 s  1,200 for 38 s
 payments-7d9c5f6b8-xyzzy  hangs
 
-Not ready: payments.
+Not ready: payments. Start what is down.
 In the process payments-7d9c5f6b8-abcde, payments is not ready.
 The process payments-7d9c5f6b8-xyzzy gives no report: hangs.`,
   );
@@ -83,15 +83,15 @@ test('ready services with dead letters, parked records or stuck sagas end with t
     {
       services: { jobs: 'ready' },
       queues: [{ queue: 'jobs.void', ready: 0, unsettled: 0, retrying: 0, dead: 13 }],
-      groups: [{ group: 'jobs.job', lag: 0, parked: 1 }],
-      needOperator: [{ saga: 'job', count: 2, oldest: 'j1', why: 'void: answered 400' }],
+      parked: [{ group: 'jobs.job', records: 1, keys: 1, error: 'it is\u001bwet' }],
+      needOperator: [{ saga: 'job', count: 2, failed: 2, oldest: 'j1', why: 'void: answered 400' }],
     },
     NOW,
   );
   expect(text.split('\n\n').at(-1)?.split('\n')).toEqual([
-    'jobs.job has 1 parked record: tradewind parked list',
-    'jobs.void has 13 dead letters: tradewind dead-letters list',
-    '2 sagas of job need an operator: tradewind sagas show j1 (void: answered 400)',
+    'jobs.void has 13 dead letters. Correct the cause and redrive, or archive: tradewind dead-letters list --queue jobs.void',
+    'jobs.job has 1 parked record (it is\\u001bwet). It holds up the later events of 1 key. Correct the cause and redrive: tradewind parked list --group jobs.job',
+    '2 sagas of job need an operator (void: answered 400). Correct the cause, or end the step by hand: tradewind sagas show j1',
   ]);
 });
 
@@ -108,7 +108,7 @@ test("in a cluster all releases are shown, with another release's service that i
     { release: 'money', name: 'billing', ready: 0, wanted: 1, needs: ['shipping'] },
   ]);
   expect(formatPlatformSummary(summary, NOW)).toMatch(
-    /parcels +shipping 2\/2\nmoney +billing 0\/1\n.*Not ready: billing.\n.*work for them waits: customs.$/s,
+    /parcels +shipping 2\/2\nmoney +billing 0\/1\n.*Not ready: billing\..*\n.*work for them waits: customs.$/s,
   );
 });
 
@@ -120,7 +120,9 @@ test('a source has the lag that its service reports, or a line that says why it 
   ];
   const summary = addSourceLags({ services: {}, groups: [{ group, lag: 0 }], sources });
   expect(summary.groups).toEqual([{ group, lag: 12 }]);
-  expect(formatPlatformSummary(summary, NOW)).toMatch(/The source weights reads nothing: its brokers do not answer.$/);
+  expect(formatPlatformSummary(summary, NOW)).toMatch(
+    /The source weights reads nothing: its brokers do not answer\. .*$/,
+  );
 });
 
 test('a retention that waits is named with its time', () => {
@@ -153,6 +155,6 @@ test('of twenty services, only those with a trouble or an open saga are listed',
     'SERVICE  STATE',
     'desk7    unready',
     '19 of 20 services are ready; --json lists all.',
-    'Not ready: desk7.',
+    'Not ready: desk7. Start what is down.',
   ]);
 });

@@ -1,16 +1,19 @@
+import { findIncidents } from '@tradewind/console/incidents/find.ts';
+import { describeIncident } from '@tradewind/console/incidents/incident.ts';
+import type { Observation } from '@tradewind/console/incidents/observation.ts';
 import { shortenQueueName } from '@tradewind/console/queue-name.ts';
 import { describePending, type PendingPeriod } from '@tradewind/core/retention/runtime/grace.ts';
 import { describePartners, type Partners } from '@tradewind/core/systems/partners.ts';
-import { describeGap, type Gap } from '@tradewind/core/views/life-cycle/gap.ts';
+import { describeGap } from '@tradewind/core/views/life-cycle/gap.ts';
 import { describeMissing, findMissing, type ReleasedWorkload } from '@tradewind/kubernetes/releases.ts';
 import { describeSingleNode, type SingleNode } from '@tradewind/kubernetes/single-nodes.ts';
 import { isRetiredGroup } from '@tradewind/log/view-groups.ts';
+import { escapeControls } from '@tradewind/run/loader/escape-controls.ts';
 import type { QueueDepth } from '@tradewind/tasks/port.ts';
-import { formatNeed } from './commands/sagas/format.ts';
 import { formatNumber } from './number-format.ts';
 import { formatPostgres, listPostgresTroubles, type PostgresSummary } from './postgres-summary.ts';
 import { formatProcessReports, type ServiceProcessReport } from './process-reports.ts';
-import { formatDelays, listDelayTroubles, type Delays } from './saga-delays.ts';
+import { formatDelays } from './saga-delays.ts';
 import { formatFields, formatTable } from './table.ts';
 
 /** An outbox whose oldest row is older than this counts as trouble, as it does for the alert. */
@@ -22,22 +25,17 @@ const MOST_PARTS = 12;
 const NONE_OPEN = 'none open';
 
 /** The data that `tradewind status` prints. The fields of a component that does not answer are missing. */
-export interface PlatformSummary extends Partners, Delays {
+export interface PlatformSummary extends Partners, Observation {
   gateway?: string;
   /** The process id, if the platform runs on this machine. */
   pid?: number;
-  services?: Record<string, string>;
   /** The name of the system, and what it counts by state. */
   system?: string | undefined;
   counts?: Record<string, Record<string, number>> | undefined;
   /** The open sagas by state, for a system without a `counts` route. Null while a saga's service does not answer. */
   openSagas?: Record<string, Record<string, number> | null> | undefined;
-  /** The kinds of sagas of which some need an operator, each with the one that has waited longest, and its last error. */
-  needOperator?: { saga: string; count: number; oldest: string; why: string }[];
   /** A new or shorter retention that deletes nothing yet. */
   pendingRetention?: PendingPeriod;
-  /** The views and projections that are not whole, or not current. */
-  gaps?: (Gap & { view: string })[];
   queues?: QueueDepth[];
   /** The lag of each consumer group, and its parked records if the processes report them. */
   groups?: { group: string; lag: number; parked?: number }[];
@@ -50,17 +48,6 @@ export interface PlatformSummary extends Partners, Delays {
   postgres?: PostgresSummary[];
   /** In a cluster, the nodes whose loss would stop writes or sagas. */
   singleNodes?: SingleNode[];
-  sources?: SourceSummary[];
-}
-
-/** The lag of a source's consumer group, or why the source reads nothing. */
-export interface SourceSummary {
-  source: string;
-  group?: string;
-  lag?: number;
-  fault?: string;
-  /** Sentences about records that the source may have missed, and about a group that it shares. */
-  warnings?: string[];
 }
 
 /** Lists each source among the consumer groups, with the lag that its service reports. */
@@ -83,7 +70,8 @@ export function addProcesses(summary: PlatformSummary, processes: ServiceProcess
     if (parked.length > 0) return { ...each, parked: Math.max(...parked) };
     return isRetiredGroup(each.group, started) ? [] : each;
   });
-  return { ...summary, ...(groups && { groups }), processes };
+  const overdue = reports.flatMap((each) => each.overdue);
+  return { ...summary, ...(groups && { groups }), ...(overdue.length > 0 && { overdue }), processes };
 }
 
 /** Adds the releases of a namespace, and the states of the services that the gateway does not report on. */
@@ -94,11 +82,6 @@ export function addReleases(summary: PlatformSummary, releases: ReleasedWorkload
     if (!['gateway', 'console', 'serve'].includes(name)) services[name] ??= ready > 0 ? 'ready' : 'unready';
   const missing = findMissing(releases);
   return { ...summary, ...(summary.services && { services }), releases, ...(missing.length > 0 && { missing }) };
-}
-
-/** Services that are not ready, as the gateway sees them. */
-export function findUnready({ services = {} }: PlatformSummary): string[] {
-  return Object.entries(services).flatMap(([service, state]) => (state === 'ready' ? [] : [service]));
 }
 
 /**
@@ -117,7 +100,7 @@ export function formatPlatformSummary(summary: PlatformSummary, now: number): st
     ...(groups ? [formatGroups(groups)] : []),
     ...(processes ? [formatProcessReports(processes, now)] : []),
     ...describePartners({ stoodInFor: summary.stoodInFor }),
-    [...describeGaps(summary, false), ...singleNodes.map(describeSingleNode)].join('\n'),
+    [...describeLostEvents(summary), ...singleNodes.map(describeSingleNode)].join('\n'),
     // PostgreSQL's troubles are also told while the gateway does not answer, as after the loss of a cluster.
     services
       ? formatVerdict(summary, now)
@@ -208,59 +191,23 @@ function formatCounts(counts: Record<string, number> | null | undefined, none: s
   );
 }
 
-/** Rows that stand still need an operator. Events that are gone cannot be brought back, so they stay out of the verdict. */
-function describeGaps({ gaps = [] }: PlatformSummary, areUrgent: boolean): string[] {
-  return gaps.filter(({ kind }) => (kind === 'not-current') === areUrgent).map((gap) => describeGap(gap.view, gap));
+/** Events that are gone cannot be brought back, so they stay out of the verdict. */
+function describeLostEvents({ gaps = [] }: PlatformSummary): string[] {
+  return gaps.filter(({ kind }) => kind !== 'not-current').map((gap) => describeGap(gap.view, gap));
 }
 
+/** Lists the incidents, as the console does, and then the troubles of the installation, which only the command line sees. */
 function formatVerdict(summary: PlatformSummary, now: number): string {
-  const { releases, missing, postgres = [] } = summary;
-  const [unready, troubles] = [
-    findUnready(summary),
-    [
-      ...(releases ? describeMissing(missing) : describePartners({ missing })),
-      ...describeGaps(summary, true),
-      ...postgres.flatMap((each) => listPostgresTroubles(each, now)),
-      ...listDelayTroubles(summary, now),
-      ...listTroubles(summary),
-    ],
-  ];
-  if (unready.length > 0) return [`Not ready: ${unready.join(', ')}.`, ...troubles].join('\n');
-  return troubles.length > 0 ? troubles.join('\n') : 'Every service is ready.';
-}
-
-/** Says in a sentence each what the tables show to be wrong, and where to look next. */
-function listTroubles({
-  needOperator = [],
-  queues = [],
-  groups = [],
-  processes = [],
-  sources = [],
-  pendingRetention,
-}: PlatformSummary): string[] {
-  const reports = processes.flatMap((each) => ('error' in each ? [] : [each]));
-  const overdue = reports.flatMap((each) => each.overdue);
-  const counted = (count: number | null | undefined, noun: string) =>
-    `${formatNumber(count ?? 0)} ${noun}${count === 1 ? '' : 's'}`;
-  return [
+  const { releases, missing, postgres = [], processes = [], sources = [], pendingRetention } = summary;
+  const lines = [
+    ...findIncidents(summary, now).map((incident) => escapeControls(describeIncident(incident))),
+    ...(releases ? describeMissing(missing) : describePartners({ missing })),
+    ...postgres.flatMap((each) => listPostgresTroubles(each, now)),
     ...(pendingRetention ? [describePending(pendingRetention)] : []),
     ...processes.flatMap(troublesOf),
-    ...[...Map.groupBy(overdue, ({ worker }) => worker)].map(([worker, each]) => {
-      const calls = each.reduce((sum, { calls }) => sum + calls, 0);
-      return `The worker ${worker} hangs: ${counted(calls, 'call')} ${calls === 1 ? 'is' : 'are'} overdue.`;
-    }),
-    ...sources.flatMap(({ source, fault }) => (fault ? `The source ${source} reads nothing: ${fault}.` : [])),
     ...sources.flatMap(({ warnings = [] }) => warnings),
-    ...groups.flatMap(({ group, parked }) =>
-      parked ? `${group} has ${counted(parked, 'parked record')}: tradewind parked list` : [],
-    ),
-    ...queues.flatMap(({ queue, dead }) =>
-      dead ? `${queue} has ${counted(dead, 'dead letter')}: tradewind dead-letters list` : [],
-    ),
-    ...needOperator.map(
-      ({ saga, count, oldest, why }) => `${formatNeed(saga, count)}: tradewind sagas show ${oldest} (${why})`,
-    ),
   ];
+  return lines.join('\n') || 'Every service is ready.';
 }
 
 function troublesOf(report: ServiceProcessReport): string[] {

@@ -1,8 +1,8 @@
+import { formatAge } from '@tradewind/console/incidents/words.ts';
 import { listCompleted, listFailed, type Listing } from '@tradewind/kubernetes/postgres/bucket/listing.ts';
 import type { Health } from '@tradewind/kubernetes/postgres/health.ts';
 import { earliestTarget } from '@tradewind/kubernetes/postgres/plan.ts';
 import type { Archive, PostgresCluster } from '@tradewind/kubernetes/postgres/resources.ts';
-import { formatAge } from './process-reports.ts';
 import { formatTable } from './table.ts';
 
 /** A daily backup that is older than this counts as trouble, as it does for the alert. */

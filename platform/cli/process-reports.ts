@@ -1,5 +1,6 @@
 import { STATUS_PATH, type ProcessReport } from '@tradewind/chassis/http/status.ts';
 import type { ServiceReport } from '@tradewind/chassis/service-report.ts';
+import { formatAge } from '@tradewind/console/incidents/words.ts';
 import type { Installation, AskProcess } from './installation/installation.ts';
 import { formatNumber } from './number-format.ts';
 import { formatTable } from './table.ts';
@@ -94,10 +95,4 @@ function formatOutbox({ outbox }: ServiceReport): string {
 function formatLeads({ active, outbox }: ServiceReport): string {
   const lanes = outbox.filter(({ leads }) => leads).map(({ lane }) => lane);
   return active ? lanes.join(', ') : 'stands by';
-}
-
-export function formatAge(ms: number): string {
-  const seconds = Math.max(0, Math.round(ms / 1_000));
-  if (seconds < 120) return `${seconds} s`;
-  return seconds < 7_200 ? `${Math.round(seconds / 60)} min` : `${Math.round(seconds / 3_600)} h`;
 }

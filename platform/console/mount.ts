@@ -6,6 +6,7 @@ import type { Express, RequestHandler, Response } from 'express';
 import { answerWith, HEADERS } from './answer.ts';
 import type { Bundle } from './bundle.ts';
 import { readDeadLetters } from './dead-letters.ts';
+import type { Incident } from './incidents/incident.ts';
 import { nextTicksOf } from './next-ticks.ts';
 import { requireOperator, sessionOf } from './require-operator.ts';
 import { requireSecret } from './require-secret.ts';
@@ -30,6 +31,8 @@ export interface ConsoleSources {
   brokers(): Promise<{ log: Pick<Log, 'ends' | 'read'>; tasks: Pick<Tasks, 'deadLetters' | 'redrive'> }>;
   /** @param token the operator's own, if the console asks for one. */
   status(token?: string): Promise<PlatformStatus>;
+  /** Finds what is wrong now. @param token as for `status` */
+  incidents(token?: string): Promise<Incident[]>;
   ledger(): Promise<LedgerReport>;
   storage?(): Promise<StorageReport>;
   /**
@@ -91,6 +94,7 @@ export function mountConsole(
   app.get('/console/api/status', (_request, response) =>
     answerWith(response, () => sources.status(sessionOf(response)?.token)),
   );
+  mountIncidents(app, sources);
   get('ticks', () => nextTicksOf(sources.system, Date.now()));
   get('ledger', sources.ledger);
   if (sources.storage) get('storage', sources.storage);
@@ -127,6 +131,17 @@ function measureTraffic({ system, brokers }: ConsoleSources): () => Promise<Traf
     (measuring ??= brokers()
       .then(({ log }) => meter.measure(log, Date.now()))
       .finally(() => (measuring = undefined)));
+}
+
+/** Concurrent requests share one round of questions, since all operators of the platform see the same. */
+function mountIncidents(app: Express, sources: ConsoleSources): void {
+  let reading: Promise<Incident[]> | undefined;
+  app.get('/console/api/incidents', (_request, response) =>
+    answerWith(response, async () => {
+      reading ??= sources.incidents(sessionOf(response)?.token).finally(() => (reading = undefined));
+      return { incidents: await reading };
+    }),
+  );
 }
 
 function mountSession(app: Express, sources: ConsoleSources): void {

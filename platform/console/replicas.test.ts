@@ -45,6 +45,7 @@ const sources: ConsoleSources = {
       outboxes: [],
       brokers: { log: 'l', tasks: 't' },
     }),
+  incidents: () => Promise.resolve([]),
   ledger: () => Promise.resolve({ holds: true, inFlight: 0, verdict: 'holds', lines: [], remarks: [] }),
   token: () => Promise.resolve('token'),
   replicas: () =>

@@ -9,6 +9,7 @@ import { programErrors } from '@tradewind/core/programs/reading/errors.ts';
 import { questionErrors } from '@tradewind/core/questions/runtime/errors.ts';
 import { sagaErrors } from '@tradewind/core/sagas/errors.ts';
 import { sagaProblems } from '@tradewind/core/sagas/routes/problems.ts';
+import { scheduleProblems } from '@tradewind/core/schedules/runtime/routes.ts';
 import { sourceErrors } from '@tradewind/core/sources/runtime/errors.ts';
 import { inspect } from '@tradewind/core/systems/runtime/manifest.ts';
 import { tableErrors } from '@tradewind/core/tables/errors.ts';
@@ -45,6 +46,7 @@ export const problems: Record<string, ProblemKinds> = {
   'Aggregates, views and queries': { ...inspect(customers).problems, ...inspect(office).problems },
   'Sagas and workers': {
     ...sagaProblems,
+    ...scheduleProblems,
     ...Object.fromEntries(
       ofShop.flatMap(([, all]) => Object.entries(all)).filter(([code]) => code.startsWith('worker-')),
     ),

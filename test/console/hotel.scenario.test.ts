@@ -88,7 +88,7 @@ describeWith('chromium', () => {
       expect(await row(page, ODD_ID).count()).toBe(0);
       await page.getByRole('button', { name: 'Rebuild from the log' }).click();
       await page.getByText('Both were equal: 2 rows.').waitFor();
-      await page.getByRole('link', { name: 'Map', exact: true }).click();
+      await page.getByRole('link', { name: /^Overview/ }).click();
       await row(page, 'Hold, Release').first().waitFor();
       // A rate covers only the last ten seconds, so the booking that it counts is made while the map is open.
       await post('/bookings', { bookingId: 'b2', roomId: '102', card: 'expired' });
@@ -118,7 +118,7 @@ describeWith('chromium', () => {
       '',
       (page) =>
         expectPagesToFit(page, {
-          '#/map': '1 dead',
+          '#/map': '1 dead letter',
           '#/sagas/booking': ODD_ID,
           '#/sagas/treatment/compensation': 'Try cool again',
           '#/views/spa.visits': '"name":"Ada"',
@@ -251,7 +251,7 @@ describeWith('chromium', () => {
       await page.goto(`${platform.origin}/console#/parked/spa.view.visits.v1`);
       page.once('dialog', (dialog) => void dialog.accept());
       await page.getByRole('button', { name: 'Redrive all' }).click();
-      await page.getByText('will be handled again').waitFor();
+      await page.getByText('handled again').waitFor();
       await page.goto(`${platform.origin}/console#/sagas/treatment?state=compensation-failed`);
       await page.getByRole('link', { name: 'compensation', exact: true }).click();
       await page.getByRole('button', { name: 'Try cool again' }).click();

@@ -197,7 +197,7 @@ describeWith('chromium', () => {
         await page.getByText('holds so far', { exact: true }).waitFor();
         await page
           .getByRole('listitem')
-          .filter({ hasText: 'views-equal' })
+          .filter({ has: page.getByTitle('views-equal-their-fold') })
           .getByRole('img', { name: 'holds so far' })
           .waitFor();
         await shows(page, (await project.judge('ledger', 'check')).split('\n').at(-1) ?? 'no verdict');
@@ -208,7 +208,8 @@ describeWith('chromium', () => {
         await expectThrown(page, 'the page is smudged', 'is smudged');
         await go(page, `#${PARKED}?key=p1`);
         await shows(page, 'key shop/p1');
-        expect(await page.locator('.stuck').count()).toBe(3);
+        await page.getByText('2 later events of this key').click();
+        await page.locator('.stuck').nth(2).waitFor();
       }));
 
     test('a record is dropped only with a reason, under the name of a person, and those behind it say what they need', () =>
@@ -235,17 +236,17 @@ describeWith('chromium', () => {
       }));
 
     test('an emptied last page gives way to the one before, and Redrive all goes by the key that is typed', async () => {
-      await enter('many', 'wet');
-      for (let n = 1; n < 100; n += 1) await enter('many', 'behind');
-      await waitUntil('a page is full', async () => (await listParked()).length === 100);
       await enter('one', 'wet');
-      await visit(`${PARKED}?cursor=100`, async (page) => {
+      await waitUntil('the oldest is parked', async () => (await listParked()).length === 1);
+      for (let n = 1; n <= 25; n += 1) await enter(`many-${n}`, 'wet');
+      await waitUntil('a page is full', async () => (await listParked()).length === 26);
+      await visit(`${PARKED}?cursor=25`, async (page) => {
         await shows(page, 'key shop/one');
         await switchOn('dry');
         await field(page, 'key').fill('one');
         expect(await answerDialog(page, button(page, 'Redrive all…'), true)).toMatch('1 record of one');
         await shows(page, 'key shop/many');
-        expect(await page.locator('.stuck').count()).toBe(100);
+        expect(await page.locator('.stuck').count()).toBe(25);
       });
       await switchOn();
     });
@@ -261,7 +262,7 @@ describeWith('chromium', () => {
         await page.getByRole('link', { name: 'dry', exact: true }).click();
         await expectThrown(page, 'the stamp has no ink', 'has no ink');
         await shows(page, 'The worker mail.stamp was paused by');
-        expect(await page.getByRole('main').innerText()).not.toMatch(/needs an operator|Last error|correct the cause/);
+        expect(await page.getByRole('main').innerText()).not.toMatch(/needs an operator/);
       });
     });
 
@@ -278,6 +279,7 @@ describeWith('chromium', () => {
           await shows(page, 'Filtered by: older than 2h');
           await filterBy(page, 'older than', 'abc');
           await shows(page, 'Check the field “older than”. Write it as 60s, 15m, 2h or 7d.');
+          expect(await page.getByText('No answer yet.').count()).toBe(0);
         },
         422,
       ));

@@ -107,7 +107,7 @@ describeWith('chromium', () => {
         ] as const) {
           await page.getByRole('checkbox', { name: /^Show services/ }).setChecked(isDetailed);
           await page
-            .getByText('done: Stamped')
+            .getByText('goes on with Stamped')
             .first()
             .waitFor({ state: isDetailed ? 'visible' : 'hidden' });
           await page.setViewportSize({ width, height: 900 });

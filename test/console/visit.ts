@@ -23,11 +23,9 @@ export async function visitConsole(
   });
   page.on('pageerror', (error) => wrong.push(error.message));
   page.on('response', (response) => {
-    // Such a 404 is expected: the page finds out which saga has an id by asking each kind.
-    const isLookup = response.status() === 404 && new URL(response.url()).pathname.startsWith('/sagas/');
-    // So is the refusal of an answer that a test has typed wrongly on purpose.
+    // A test may type an answer wrongly on purpose.
     const isTyped = response.status() === 422 && response.url().endsWith('/answer');
-    if (response.status() >= 400 && !isLookup && !isTyped && !provoked.includes(response.status()))
+    if (response.status() >= 400 && !isTyped && !provoked.includes(response.status()))
       wrong.push(`${response.url()} ${response.status()}`);
   });
   try {

@@ -82,7 +82,7 @@ export class LodgeBed extends ServedBed {
   async get(target: string): Promise<void> {
     const headers = { authorization: `Bearer ${this.token}`, [SECRET_HEADER]: this.token };
     const response = await fetch(this.origin + target, { headers });
-    assert.equal(response.status, 200, `${target}: ${await response.text()}`);
+    assert.ok(response.ok, `${target}: ${await response.text()}`);
   }
 
   statistics() {

@@ -3,7 +3,17 @@ import { z } from 'zod';
 export const commandReportSchema = z
   .strictObject({
     failure: z
-      .strictObject({ error: z.string(), at: z.iso.datetime() })
+      .strictObject({
+        error: z.string(),
+        at: z.iso.datetime(),
+        isOfStep: z.literal(true).optional().meta({
+          description: 'Set if the error is that of the step which this compensation undoes, and which must end first.',
+        }),
+        isDead: z
+          .literal(true)
+          .optional()
+          .meta({ description: 'Set if the failing command has become a dead letter.' }),
+      })
       .optional()
       .meta({ description: 'The last error, if the command has failed several times or for some seconds.' }),
     superseded: z.enum(['answered', 'withdrawn', 'undone']).optional().meta({

@@ -41,6 +41,14 @@ export function runIdOf(schedule: string, id: string | undefined, at: number): s
   return `${schedule}.${createHash('sha256').update(id).digest('base64url').slice(0, 16)}.${stamp}`;
 }
 
+/**
+ * Returns the id of a run by hand, such as `payout.by-hand-5f3a9c01.20270131T090000Z`. No tick has it, even in the same second.
+ * @param request tells the request from all others
+ */
+export function runIdByHand(schedule: string, request: string, at: number): string {
+  return runIdOf(schedule, `by-hand-${createHash('sha256').update(request).digest('hex').slice(0, 8)}`, at);
+}
+
 /** Whether an id has the form that a schedule gives to its runs. */
 export function isRunIdOf(schedule: string, id: string): boolean {
   return id.startsWith(`${schedule}.`) && hasRunId(id);

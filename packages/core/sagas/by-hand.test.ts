@@ -134,7 +134,7 @@ test("an undo that waits for its failing step says that the error is the step's"
   await pass(180);
   const get = async (path: string) => (await bed.request(banks, `GET ${path}`)).body;
   expect(await fetchLastErrors(await story(), get)).toMatchObject([
-    { step: 'void', error: 'the provider answered 400 (from its step, which must end before it is undone)' },
+    { step: 'charge', error: 'the provider answered 400', isOfStep: true },
   ]);
 });
 

@@ -63,6 +63,59 @@ async function request(line: string, body: object): Promise<void> {
   await replica.stop();
 }
 
+test.each([
+  ['all', ['00:01:00', '00:02:00', '00:03:00']],
+  ['latest', ['00:03:00']],
+] as const)(
+  'a pause holds in all processes and over a restart, and missed: %s says what runs after it',
+  async (missed, ticks) => {
+    const declared = ticking('* * * * *', { missed });
+    const first = await bed.start(declared);
+    await bed.request(first, 'POST /schedule-states/bills.tick/pause', { body: { reason: 'wrong prices' } });
+    await first.stop();
+    const [second] = await Promise.all([bed.start(declared), bed.start(declared)]);
+    await bed.clock.sleep(200_000);
+    const { body } = await bed.request(second, 'GET /schedule-states/bills.tick');
+    expect([body, billed]).toMatchObject([{ status: 'paused', paused: { reason: 'wrong prices' } }, []]);
+    await bed.request(second, 'POST /schedule-states/bills.tick/resume');
+    await bed.clock.sleep(5_000);
+    expect(times()).toEqual(ticks);
+  },
+);
+
+test('a run by hand has one effect for its key, in any process and in the second of a tick, which still runs', async () => {
+  const eachMinute = { cron: '* * * * *', missed: 'latest' } as const;
+  const declared = withParts(
+    schedule('a', { ...eachMinute, start: billing }),
+    schedule('b', { ...eachMinute, send: bills.Bill }),
+  );
+  const replicas = await Promise.all([bed.start(declared), bed.start(declared)]);
+  const runBoth = (key: string) =>
+    Promise.all(
+      replicas.flatMap((each) =>
+        ['a', 'b'].map((name) => bed.request(each, `POST /schedule-states/bills.${name}/run`, { body: {}, key })),
+      ),
+    );
+  await bed.clock.sleep(60_000 - (bed.clock.now() % 60_000));
+  const answers = await runBoth('one');
+  await bed.clock.sleep(5_000);
+  expect((await runBoth('one')).map(({ body }) => body)).toEqual(answers.map(({ body }) => body));
+  await bed.clock.sleep(5_000);
+  const started = [...bed.memory.of('bills').store.streams.keys()].filter((stream) => stream.startsWith('billing-'));
+  expect([started.length, times()]).toEqual([2, ['00:01:00', '00:01:00']]);
+});
+
+test('a schedule for each id is run by hand with the data of that id, and only while it runs for it', async () => {
+  const declared = withParts(schedule('fee', { ...forEachPlan, every: 'month', missed: 'all', send: bills.Bill }));
+  const replica = await bed.start(declared);
+  await request('POST /open', { planId: 'p1', cents: 700 });
+  const statuses = [];
+  for (const body of [{}, { id: 'p2' }, { id: 'p1' }])
+    statuses.push((await bed.request(replica, 'POST /schedule-states/bills.fee/run', { body })).status);
+  await bed.clock.sleep(1_000);
+  expect([statuses, billed]).toMatchObject([[409, 409, 202], [{ cents: 700 }]]);
+});
+
 test('three processes start one saga and send one command for each tick', async () => {
   const everyTen = { cron: '*/10 * * * * *', missed: 'all' } as const;
   const declared = withParts(

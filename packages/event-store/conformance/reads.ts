@@ -136,6 +136,21 @@ export function reads(open: OpenStore): void {
       expect(await store.listStreams('', '', 100)).toHaveLength(7);
     });
 
+    test('streams are listed by their first events, the newest first, also behind many events of others', async () => {
+      const { store } = fixture;
+      for (const stream of ['order-b', 'orders', 'order-c', 'order-a', 'order-b'])
+        await store.append([{ stream, expected: 'any', events: newEvents(1) }]);
+      const listPages = async () => {
+        const first = await store.listNewestStreams('order-', Number.MAX_SAFE_INTEGER, 2);
+        const second = await store.listNewestStreams('order-', first.next ?? 0, 2);
+        return [first.streams.map(({ stream }) => stream), second.streams.map(({ stream }) => stream), second.next];
+      };
+      expect(await listPages()).toEqual([['order-a', 'order-c'], ['order-b'], undefined]);
+      for (let batch = 0; batch < 21; batch += 1)
+        await store.append([{ stream: 'noise', expected: 'any', events: newEvents(1_000) }]);
+      expect(await listPages()).toEqual([['order-a', 'order-c'], ['order-b'], undefined]);
+    });
+
     test('a store that answers says so', async () => {
       await expect(fixture.store.ping()).resolves.toBeUndefined();
     });

@@ -100,7 +100,7 @@ function load(durable: DurableState, { stream, after, snapshotSchema }: StreamRe
   return { stream, version: durable.version(stream), ...usable, events };
 }
 
-function listing(durable: DurableState): Pick<EventStore, 'readAll' | 'listStreams'> {
+function listing(durable: DurableState): Pick<EventStore, 'readAll' | 'listStreams' | 'listNewestStreams'> {
   return {
     readAll: async (after, limit) =>
       durable.eventsAfter(after, limit).map(({ position, event }) => ({ position, event })),
@@ -110,6 +110,16 @@ function listing(durable: DurableState): Pick<EventStore, 'readAll' | 'listStrea
         .sort(([a], [b]) => compareNames(a, b))
         .slice(0, limit)
         .map(([stream, events]) => ({ stream, version: events.length }));
+    },
+    async listNewestStreams(prefix, before, limit) {
+      const streams = durable.events
+        .filter(
+          ({ position, event }) => position < before && event.streamversion === 1 && event.subject.startsWith(prefix),
+        )
+        .slice(-limit)
+        .reverse()
+        .map(({ position, event }) => ({ stream: event.subject, position }));
+      return { streams, next: streams.at(limit - 1)?.position };
     },
   };
 }

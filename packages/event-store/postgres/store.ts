@@ -25,6 +25,7 @@ import { migrate as migrateStore } from './migrate.ts';
 import { postgresOutbox } from './outbox.ts';
 import { pendingWorkOfStore } from './pending-work.ts';
 import { pruneTable } from './prune.ts';
+import { listNewestStreams } from './newest-streams.ts';
 import { findMentions, listLevels, listStreams, readAll, saveSnapshot } from './read.ts';
 import { postgresRemoval } from './removal.ts';
 import { PostgresResponses } from './responses.ts';
@@ -151,6 +152,7 @@ function createStore(
     findResponse: (scope, key) => responses.find(scope, key),
     takeBack: (batch) => takeBack(database, batch, clock.now()).finally(() => timersFloor.lowerTo(-Infinity)),
     saveSnapshot: (stream, snapshot) => saveSnapshot(database, stream, snapshot),
+    listNewestStreams: (prefix, before, limit) => listNewestStreams(database, prefix, before, limit),
     listStreams: (prefix, after, limit) => listStreams(database, prefix, after, limit),
     listLevels: (prefix, after, limit, options) => listLevels(database, { prefix, after, limit, ...options }),
     readAll: readerOf(database, clock),

@@ -6,18 +6,26 @@ export type ServiceReadiness = 'ready' | 'unready' | 'unreachable';
 const CHECK_TIMEOUT_MS = 1_000;
 const CACHE_TTL_MS = 1_000;
 
+export interface Readiness {
+  services: Record<string, ServiceReadiness>;
+  /** The error codes with which unready services refuse work. It is absent if none has told any. */
+  refusals?: Record<string, string[]>;
+}
+
 /** Checks the readiness of each service, at most once a second. */
-export function createReadinessCheck(
-  services: string[],
-  http: HttpClient,
-  clock: Clock,
-): () => Promise<Record<string, ServiceReadiness>> {
-  let last: { states: Promise<Record<string, ServiceReadiness>>; until: number } | undefined;
-  const askAll = async (): Promise<Record<string, ServiceReadiness>> => {
-    const states = await Promise.all(
+export function createReadinessCheck(services: string[], http: HttpClient, clock: Clock): () => Promise<Readiness> {
+  let last: { states: Promise<Readiness>; until: number } | undefined;
+  const askAll = async (): Promise<Readiness> => {
+    const answers = await Promise.all(
       services.map((service) => checkReadiness(http, service, clock.now() + CHECK_TIMEOUT_MS)),
     );
-    return Object.fromEntries(services.map((service, index) => [service, states[index] ?? 'unreachable']));
+    const refusing = answers.filter(({ codes }) => codes.length > 0);
+    return {
+      services: Object.fromEntries(answers.map(({ service, state }) => [service, state])),
+      ...(refusing.length > 0 && {
+        refusals: Object.fromEntries(refusing.map(({ service, codes }) => [service, codes])),
+      }),
+    };
   };
   return () => {
     if (!last || clock.elapsed() >= last.until) last = { states: askAll(), until: clock.elapsed() + CACHE_TTL_MS };
@@ -25,11 +33,27 @@ export function createReadinessCheck(
   };
 }
 
-async function checkReadiness(http: HttpClient, service: string, deadline: number): Promise<ServiceReadiness> {
+async function checkReadiness(
+  http: HttpClient,
+  service: string,
+  deadline: number,
+): Promise<{ service: string; state: ServiceReadiness; codes: string[] }> {
   try {
-    const { status } = await http.send({ service, method: 'GET', path: '/health/ready', headers: {}, deadline });
-    return status === 200 ? 'ready' : 'unready';
+    const { status, body } = await http.send({ service, method: 'GET', path: '/health/ready', headers: {}, deadline });
+    return status === 200
+      ? { service, state: 'ready', codes: [] }
+      : { service, state: 'unready', codes: readCodes(body) };
   } catch {
-    return 'unreachable';
+    return { service, state: 'unreachable', codes: [] };
+  }
+}
+
+/** Takes only the code from each reason, since the gateway's readiness is public. */
+function readCodes(body: unknown): string[] {
+  try {
+    const { reasons } = JSON.parse(String(body)) as { reasons: string[] };
+    return reasons.flatMap((reason) => /^[a-z-]+(?=:|$)/.exec(reason) ?? []);
+  } catch {
+    return [];
   }
 }

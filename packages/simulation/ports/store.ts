@@ -26,6 +26,7 @@ const operationsOn = (name: string) =>
       'countTimers',
       'readAll',
       'listStreams',
+      'listNewestStreams',
       'ping',
       'leaseLeftMs',
       'scan',

@@ -90,7 +90,7 @@ function broken({ breaches: { count, first } }: InvariantResult): string {
 export function defaultSummary({ duplicatesDelivered, parkedRecords }: CheckResult): string[] {
   return [
     `Duplicates delivered: ${number(duplicatesDelivered)}.`,
-    ...parkedRecords.map((each) => formatParked(each, 'keys', `GET /parked/${each.group}`)),
+    ...parkedRecords.map((each) => formatParked(each, 'keys', `tradewind parked list --group ${each.group}`)),
   ];
 }
 

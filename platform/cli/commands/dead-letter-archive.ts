@@ -1,4 +1,5 @@
 import { mapInBatches } from '@tradewind/chassis/map-in-batches.ts';
+import { partsIn } from '@tradewind/console/system-parts.ts';
 import { deadLettersPath, reportPath } from '@tradewind/core/commands/dead-letters/describe.ts';
 import type { ArchivedLetter } from '@tradewind/core/commands/dead-letters/schemas.ts';
 import type { CommandReport } from '@tradewind/core/commands/report.ts';
@@ -11,7 +12,6 @@ import { addCommand } from '../command-help.ts';
 import { suggest } from '../completion/suggest.ts';
 import { formatNumber } from '../number-format.ts';
 import { fetchRoutes } from '../served-routes.ts';
-import { partsIn } from '../system-names.ts';
 import { formatTable } from '../table.ts';
 import { UserError, writeResult, type CommandContext } from '../terminal.ts';
 import { wholeNumberParser } from '../whole-number.ts';

@@ -1,3 +1,4 @@
+import { partsIn } from '@tradewind/console/system-parts.ts';
 import { describePrincipal } from '@tradewind/messages/principal.ts';
 import { escapeControls } from '@tradewind/run/loader/escape-controls.ts';
 import { Argument, Option, type Command } from 'commander';
@@ -6,7 +7,6 @@ import { addCommandGroup, addCommand } from '../command-help.ts';
 import { suggest } from '../completion/suggest.ts';
 import { formatCount, formatNumber } from '../number-format.ts';
 import { fetchRoutes, unknownName } from '../served-routes.ts';
-import { partsIn } from '../system-names.ts';
 import { formatFields as entries, formatTable } from '../table.ts';
 import { UserError, writeResult, type CommandContext } from '../terminal.ts';
 import { wholeNumberParser } from '../whole-number.ts';

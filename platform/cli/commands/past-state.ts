@@ -1,3 +1,4 @@
+import { partsIn } from '@tradewind/console/system-parts.ts';
 import type { PastState } from '@tradewind/core/aggregates/runtime/past-state.ts';
 import { describeAttribution } from '@tradewind/messages/principal.ts';
 import { scopedTarget } from '@tradewind/messages/tenant.ts';
@@ -7,7 +8,6 @@ import { apiPath, withApi } from '../api.ts';
 import { addCommand } from '../command-help.ts';
 import { withHint } from '../id-hints.ts';
 import { fetchRoutes, unknownName } from '../served-routes.ts';
-import { partsIn } from '../system-names.ts';
 import { formatTable } from '../table.ts';
 import { UserError, writeResult, type CommandContext } from '../terminal.ts';
 

@@ -1,9 +1,9 @@
+import { partsIn } from '@tradewind/console/system-parts.ts';
 import type { Command } from 'commander';
 import { withApi } from '../api.ts';
 import { addCommand } from '../command-help.ts';
 import { formatCount } from '../number-format.ts';
 import { fetchRoutes, type ServedRoute } from '../served-routes.ts';
-import { partsIn } from '../system-names.ts';
 import { formatTable } from '../table.ts';
 import { writeResult, type CommandContext } from '../terminal.ts';
 
@@ -18,7 +18,7 @@ export function routes(program: Command, context: CommandContext): void {
   })
     .option(
       '--all',
-      'also list the routes for operators and listeners, under /sagas, /views, /parked, /dead-letters, /worker-states, /log and /personal-data',
+      'also list the routes for operators and listeners, under /sagas, /views, /parked, /dead-letters, /worker-states, /schedule-states, /log and /personal-data',
     )
     .action(({ all, json }: { all?: true; json?: true }, command: Command) =>
       withApi(command, context, async (api) => {

@@ -1,8 +1,8 @@
+import { findIncidents, findUnready } from '@tradewind/console/incidents/find.ts';
+import { observeParts, readReadiness } from '@tradewind/console/incidents/observe.ts';
+import { partsIn } from '@tradewind/console/system-parts.ts';
 import type { Grace } from '@tradewind/core/retention/runtime/grace.ts';
-import { waitForHeldWorkers } from '@tradewind/core/sagas/inspection/held-workers.ts';
 import type { SagaList } from '@tradewind/core/sagas/inspection/schemas.ts';
-import type { Gap } from '@tradewind/core/views/life-cycle/gap.ts';
-import type { WorkerReport } from '@tradewind/core/workers/runtime/schemas.ts';
 import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
 import { readPlacement } from '@tradewind/kubernetes/placement.ts';
 import { readHealth } from '@tradewind/kubernetes/postgres/health.ts';
@@ -12,7 +12,7 @@ import { findSingleNodes } from '@tradewind/kubernetes/single-nodes.ts';
 import type { Log } from '@tradewind/log/port.ts';
 import { totalLag } from '@tradewind/log/total-lag.ts';
 import type { Command } from 'commander';
-import { useApi, type ApiCaller, type OperatorApi } from '../api.ts';
+import { toGet, useApi, type ApiCaller, type OperatorApi } from '../api.ts';
 import { colourStates } from '../colour-states.ts';
 import { addCommand } from '../command-help.ts';
 import { useBrokers } from '../installation/connect.ts';
@@ -23,19 +23,13 @@ import {
   addProcesses,
   addReleases,
   addSourceLags,
-  findUnready,
   formatPlatformSummary,
   type PlatformSummary,
-  type SourceSummary,
 } from '../platform-summary.ts';
 import { summarizePostgres } from '../postgres-summary.ts';
 import { readProcessReports } from '../process-reports.ts';
-import { toDelays } from '../saga-delays.ts';
 import { fetchRoutes, type ServedRoute } from '../served-routes.ts';
-import { partsIn } from '../system-names.ts';
 import { firstLine, UserError, writeResult, type CommandContext } from '../terminal.ts';
-import { withLastErrors } from './sagas/find.ts';
-import { formatWhy } from './sagas/format.ts';
 
 /** The routes are fetched once, since their document has megabytes in a large system. */
 type Routes = Promise<ServedRoute[]>;
@@ -45,7 +39,7 @@ export function status(program: Command, context: CommandContext): void {
   addCommand(program, 'status', {
     summary: 'show whether the services are ready, with queue depths and consumer lag',
     description:
-      'Shows whether each service is ready, the counts that the system declares (or else its open sagas), what sagas wait for and how many have timed out, queue depths, consumer lag, and the state of each process. In a cluster it shows all releases of the namespace, the age of the last backup, and each node whose loss would stop work. If the gateway or a broker does not answer, it shows the rest. The last lines name what needs attention.',
+      'Shows whether each service is ready, the counts that the system declares (or else its open sagas), what sagas wait for and how many have timed out, queue depths, consumer lag, and the state of each process. In a cluster it shows all releases of the namespace, the age of the last backup, and each node whose loss would stop work. If the gateway or a broker does not answer, it shows the rest. The last lines name each cause of trouble, what it holds up, and its cure.',
     examples: ['status', 'status --json | jq .services', 'status && echo all ready'],
     exits: { 0: 'every service is ready', 1: 'a service is not ready' },
   }).action(async (_: object, command: Command) => {
@@ -73,7 +67,7 @@ async function showStatus(installation: Installation, command: Command, context:
   if (!cluster && findUnready(all).length > 0) context.exit(1);
   // Each entry of `counts` is repeated at the top level of the JSON, so that `jq .bookings` works.
   if (Object.keys(all).length > 0)
-    writeResult(context, json, { ...all.counts, ...all }, () =>
+    writeResult(context, json, { ...all.counts, ...all, incidents: findIncidents(all, Date.now()) }, () =>
       colourStates(context, formatPlatformSummary(all, Date.now())),
     );
   const failures = parts.flatMap((part) => (part.status === 'rejected' ? [firstLine(part.reason)] : []));
@@ -94,28 +88,22 @@ function askGateway(description: Description, caller: ApiCaller): Promise<Platfo
     caller,
     async (api) => {
       // Readiness is asked first: the other questions can keep a large system so busy that its services answer too late.
-      const services = await fetchReadiness(api);
+      const readiness = readReadiness((await api.send({ method: 'GET', path: '/health/ready' })).body);
       const routes = fetchRoutes(api);
-      const work = Promise.all([readSagaLists(api, routes).catch(() => []), fetchWorkers(api, routes).catch(() => [])]);
-      const [counts, needOperator = [], sources = [], pendingRetention, gaps] = await Promise.all([
+      const [counts, observed, pendingRetention] = await Promise.all([
         describeCounts(api, routes, description),
-        work.then((found) => findNeeds(api, ...found)).catch(() => undefined),
-        fetchSources(api, routes).catch(() => undefined),
+        routes.then((all) => observeParts(toGet(api), partsIn(all))).catch(() => undefined),
         fetchPendingRetention(api, routes).catch(() => undefined),
-        fetchGaps(api, routes).catch(() => []),
       ]);
       return {
         gateway: api.origin,
         ...(pid !== undefined && { pid }),
-        services,
+        ...readiness,
         ...counts,
         stoodInFor,
         missing,
-        ...(needOperator.length > 0 && { needOperator }),
-        ...toDelays(...(await work)),
-        ...(sources.length > 0 && { sources }),
+        ...observed,
         ...(pendingRetention && { pendingRetention }),
-        ...(gaps.length > 0 && { gaps }),
       };
     },
     { retryWindowMs: 0 },
@@ -163,12 +151,6 @@ async function readSingleNodes(cluster: Cluster): Promise<PlatformSummary> {
   return singleNodes.length > 0 ? { singleNodes } : {};
 }
 
-/** Fetches each service's readiness from the gateway. A gateway that is starting or on standby reports no services. */
-async function fetchReadiness(api: OperatorApi): Promise<Record<string, string>> {
-  const { body } = await api.send({ method: 'GET', path: '/health/ready' });
-  return (body as { services?: Record<string, string> }).services ?? { gateway: 'unready' };
-}
-
 /** Fetches the counts from the system's `counts` route. Without such a route, it counts the open sagas. */
 async function describeCounts(
   api: OperatorApi,
@@ -187,65 +169,11 @@ async function countOpenSagas(api: OperatorApi, routes: Routes): Promise<Platfor
   return Object.fromEntries(await Promise.all(counted));
 }
 
-/** Reads the counts of each kind of saga whose service answers, with the saga that has needed an operator longest. */
-async function readSagaLists(api: OperatorApi, routes: Routes): Promise<SagaList[]> {
-  const found = partsIn(await routes).sagas.map(async (saga) => {
-    const { status, body } = await api.send({ method: 'GET', path: `/sagas/${saga}?needsOperator=true&limit=1` });
-    return status === 200 ? [body as SagaList] : [];
-  });
-  return (await Promise.all(found)).flat();
-}
-
-async function fetchWorkers(api: OperatorApi, routes: Routes): Promise<WorkerReport[]> {
-  const found = partsIn(await routes).withWorkers.map(async (service) => {
-    const { status, body } = await api.send({ method: 'GET', path: `/worker-states/${service}` });
-    return status === 200 ? (body as { workers: WorkerReport[] }).workers : [];
-  });
-  return (await Promise.all(found)).flat();
-}
-
-/** Counts the sagas of each kind that need an operator, and says why the one that has waited longest does. */
-async function findNeeds(
-  api: OperatorApi,
-  lists: SagaList[],
-  workers: WorkerReport[],
-): Promise<PlatformSummary['needOperator']> {
-  const found = lists
-    .filter((list) => !waitForHeldWorkers(list, workers))
-    .map(async ({ name: saga, needOperator: count = 0, sagas: [oldest] }) => {
-      if (!oldest) return [];
-      const told = await withLastErrors(api, oldest);
-      const why = (told.failure ?? told.lastErrors) ? formatWhy(told) : undefined;
-      return [{ saga, count, oldest: oldest.id, why: why ?? `${oldest.needsOperator?.step}: no answer` }];
-    });
-  return (await Promise.all(found)).flat();
-}
-
-/** Asks each source for its lag, since its topic may be on a cluster that only its service reaches. */
-async function fetchSources(api: OperatorApi, routes: Routes): Promise<SourceSummary[]> {
-  const found = partsIn(await routes).sources.map(async (source) => {
-    const { status, body } = await api.send({ method: 'GET', path: `/sources/${source}` });
-    return { source, ...(status === 200 ? (body as object) : { fault: 'its service does not answer' }) };
-  });
-  return Promise.all(found);
-}
-
 /** Finds a new or shorter period that waits. Nothing goes by it before the wait of each service has ended. */
 async function fetchPendingRetention(api: OperatorApi, routes: Routes): Promise<Grace['pending']> {
   const periods = (await routes).filter(({ path }) => /^\/log\/[^/{]+\/retention$/.test(path));
   const answers = await Promise.all(periods.map(({ path }) => api.send({ method: 'GET', path })));
   return answers.flatMap(({ body }) => (body as Grace).pending ?? []).sort((a, b) => b.until - a.until)[0];
-}
-
-/** Asks each view and projection whether it is whole and current. */
-async function fetchGaps(api: OperatorApi, routes: Routes): Promise<NonNullable<PlatformSummary['gaps']>> {
-  const { views, projections } = partsIn(await routes);
-  const found = [...views, ...projections].map(async (view) => {
-    const reply = await api.send({ method: 'GET', path: `/views/${view}?brief=true` }).catch(() => undefined);
-    const { gaps = [] } = reply?.status === 200 ? (reply.body as { gaps?: Gap[] }) : {};
-    return gaps.map((gap) => ({ view, ...gap }));
-  });
-  return (await Promise.all(found)).flat();
 }
 
 /** Fetches the system's counts; undefined while the service that provides them does not answer. */

@@ -1,4 +1,6 @@
-import { toWorkerName } from '@tradewind/core/sagas/inspection/held-workers.ts';
+import { partsIn } from '@tradewind/console/system-parts.ts';
+import { isFailing } from '@tradewind/core/workers/failing.ts';
+import { toWorkerName } from '@tradewind/core/workers/queue-name.ts';
 import type { WorkerReport } from '@tradewind/core/workers/runtime/schemas.ts';
 import { describePrincipal } from '@tradewind/messages/principal.ts';
 import { Argument, type Command } from 'commander';
@@ -7,7 +9,6 @@ import { addCommand, addCommandGroup } from '../command-help.ts';
 import { suggest } from '../completion/suggest.ts';
 import { formatWaiting } from '../saga-delays.ts';
 import { fetchRoutes } from '../served-routes.ts';
-import { partsIn } from '../system-names.ts';
 import { formatTable } from '../table.ts';
 import { UserError, writeResult, type CommandContext } from '../terminal.ts';
 
@@ -50,11 +51,11 @@ function toRow(report: WorkerReport): string[] {
   const { worker, status, since = '', by = '', reason, lastError } = report;
   return [
     worker,
-    status,
+    isFailing(report, Date.now()) ? 'failing' : status,
     since,
     describePrincipal(by),
     ...formatWaiting(report, Date.now()),
-    reason ?? lastError ?? '',
+    [reason, lastError].filter(Boolean).join('; last error: '),
   ];
 }
 

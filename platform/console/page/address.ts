@@ -1,3 +1,7 @@
+// The paths of these pages have a character that the path of a user's page cannot have.
+export const AGGREGATES_PATH = 'time.travel';
+export const SEARCH_PATH = '_search';
+
 /** The current page, parsed from the URL's fragment, so that a proxy has only one page to serve. */
 export interface Address {
   segments: string[];

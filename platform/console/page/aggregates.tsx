@@ -1,19 +1,18 @@
 import type { PastState } from '@tradewind/core/aggregates/runtime/past-state.ts';
 import { describeAttribution } from '@tradewind/messages/principal.ts';
 import { scopedTarget } from '@tradewind/messages/tenant.ts';
-import { href } from './address.ts';
+import { AGGREGATES_PATH, href } from './address.ts';
 import { call } from './api.ts';
 import type { PageProps } from './extension.d.ts';
 import { formatExactTime } from './format.ts';
 import { Filter, Lookup } from './parts/find.tsx';
-import { Empty, Failure, Json, Panel, Tabs, Unknown } from './parts/layout.tsx';
+import { Empty, Failure, IdLink, Json, Panel, Tabs, Unknown } from './parts/layout.tsx';
 import { Table } from './parts/table.tsx';
 import { WithTenant } from './parts/tenants.tsx';
 import { usePlatform } from './platform.ts';
 import { usePolled } from './poll.ts';
+import { Related } from './search/related.tsx';
 
-/** The page's path has a dot, which that of a user's page cannot have. */
-export const AGGREGATES_PATH = 'time.travel';
 const AT = 'version or ISO time';
 
 export function AggregatesPage({ rest: [chosen, id], query }: PageProps) {
@@ -64,17 +63,19 @@ function Past({ name, id, at }: { name: string; id: string; at: string | undefin
         <Filter values={{ [AT]: at }} at={(values) => hrefAt(values[AT])} />
       </div>
       <Failure error={error} />
+      {past && <Related id={id} here={href([AGGREGATES_PATH, name, id])} />}
       {past && (
         <div class="columns wider-left">
           <Table
             label="Events up to this version"
-            columns={['version', 'time', 'event', 'by', 'data']}
-            rows={past.events.toReversed().map(({ version, time, type, data, ...who }) => ({
+            columns={['version', 'time', 'event', 'for', 'by', 'data']}
+            rows={past.events.toReversed().map(({ version, time, type, correlationId, data, ...who }) => ({
               key: String(version),
               cells: [
                 <a href={hrefAt(version)}>{version}</a>,
                 formatExactTime(time),
                 type,
+                <IdLink id={correlationId} />,
                 describeAttribution(who),
                 JSON.stringify(data),
               ],

@@ -1,29 +1,31 @@
 import type { Outline } from '@tradewind/core/parts/outline-types.ts';
-import { countInNeed } from '@tradewind/core/sagas/inspection/held-workers.ts';
-import type { SagaList } from '@tradewind/core/sagas/inspection/schemas.ts';
 import { useEffect, useErrorBoundary, useReducer, useRef, useState } from 'preact/hooks';
 import type { ConsolePage } from './extension.d.ts';
+import type { Incident } from '../incidents/incident.ts';
 import type { PlatformStatus } from '../status.ts';
 import { href, parseAddress, type Address } from './address.ts';
-import { ask, call, messageOf } from './api.ts';
-import { formatCount } from './format.ts';
+import { ask, messageOf } from './api.ts';
+import { countOf, formatCount } from './format.ts';
+import { useIncidents } from './incidents.tsx';
 import { Operator } from './operator.tsx';
-import { operationPages, systemPages, type ListedPage } from './pages.ts';
+import { builtInPages, operationPages, systemPages, type ListedPage } from './pages.ts';
 import { Badge, Failure, Unknown } from './parts/layout.tsx';
 import { KeptFailure } from './parts/notice.tsx';
+import { noteDeparture, scrollToPlace } from './places.ts';
 import { PlatformContext } from './platform.ts';
 import { StaleCount, usePolled } from './poll.ts';
-import { useWorkers } from './queues/workers.tsx';
+import { SearchField } from './search/field.tsx';
 
 export function App({ ownPages, fault }: { ownPages: ConsolePage[]; fault?: string }) {
   const { value: status, error } = usePolled(() => ask<PlatformStatus>('status'), 1_000);
   // The system's outline is polled, since `tradewind start --watch` may change it.
   const { value: system, error: systemError } = usePolled(() => ask<Outline>('system'), 5_000);
   const [stale, countStale] = useReducer((sum: number, change: number) => sum + change, 0);
-  const needy = useSagasInNeed(system);
+  const { incidents, error: incidentsError } = useIncidents();
+  const failure = [error, systemError, incidentsError].find(Boolean);
   const address = useAddress();
   const [path = 'map', ...rest] = address.segments;
-  const page = [...systemPages, ...operationPages, ...ownPages].find((each) => each.path === path);
+  const page = [...builtInPages, ...ownPages].find((each) => each.path === path);
   const heading = useRef<HTMLHeadingElement>(null);
   useArrival(address, () => heading.current?.focus({ preventScroll: true }));
   const { name = 'Tradewind' } = system ?? {};
@@ -47,20 +49,23 @@ export function App({ ownPages, fault }: { ownPages: ConsolePage[]; fault?: stri
         <nav aria-label="Pages">
           {[systemPages, ownPages, operationPages].map(
             (pages, at) =>
-              pages.length > 0 && <Links key={at} pages={pages} current={path} status={status} needy={needy} />,
+              pages.length > 0 && <Links key={at} pages={pages} current={path} status={status} incidents={incidents} />,
           )}
         </nav>
         <Operator />
-        <Pulse status={status} error={error} isStale={stale > 0 || systemError !== undefined} />
+        <Pulse status={status} error={error} isStale={stale > 0 || failure !== undefined} incidents={incidents} />
       </header>
       <main>
-        <h1 ref={heading} tabIndex={-1}>
-          {rest.length > 0 ? <a href={href([path])}>{pageTitle}</a> : pageTitle}
-        </h1>
+        <div class="top">
+          <h1 ref={heading} tabIndex={-1}>
+            {rest.length > 0 ? <a href={href([path])}>{pageTitle}</a> : pageTitle}
+          </h1>
+          <SearchField />
+        </div>
         <Failure error={fault} />
-        <Failure error={error ?? systemError} />
+        <Failure error={failure} />
         {system && (
-          <PlatformContext.Provider value={{ system, status, ownPages }}>
+          <PlatformContext.Provider value={{ system, status, incidents, ownPages }}>
             <StaleCount.Provider value={countStale}>
               <KeptFailure place={href(address.segments)}>
                 <Content key={path} page={page} address={address} />
@@ -86,25 +91,17 @@ function Content({ page, address: { segments, query } }: { page: ConsolePage | u
   return page ? <page.Page rest={segments.slice(1)} query={query} /> : <Unknown what="page" name={segments[0]} />;
 }
 
-/** Polls how many sagas need an operator. A service that does not answer counts none. */
-function useSagasInNeed(system: Outline | undefined): number {
-  const names = system?.sagas.map(({ name }) => name) ?? [];
-  const read = (name: string) => call<SagaList>('GET', `/sagas/${name}?limit=0`).catch(() => []);
-  const { value: lists = [] } = usePolled(
-    async () => (await Promise.all(names.map(read))).flat(),
-    10_000,
-    names.join(),
-  );
-  const { workers = [] } = useWorkers(lists.some(({ needOperator }) => needOperator) ? system : undefined);
-  return lists.reduce((sum, list) => sum + countInNeed(list, workers), 0);
-}
-
-function Links(props: { pages: ListedPage[]; current: string; status?: PlatformStatus; needy: number }) {
-  const { pages, current, status, needy } = props;
+function Links(props: {
+  pages: ListedPage[];
+  current: string;
+  status?: PlatformStatus;
+  incidents: Incident[] | undefined;
+}) {
+  const { pages, current, status, incidents = [] } = props;
   return (
     <ul>
       {pages.map(({ path, title, attention }) => {
-        const waiting = path === 'sagas' ? needy : ((status && attention?.(status)) ?? 0);
+        const waiting = attention?.({ status, incidents }) ?? 0;
         return (
           <li key={path}>
             <a href={href([path])} aria-current={path === current ? 'page' : undefined}>
@@ -117,10 +114,26 @@ function Links(props: { pages: ListedPage[]; current: string; status?: PlatformS
   );
 }
 
-function Pulse({ status, error, isStale }: { status?: PlatformStatus; error?: string; isStale: boolean }) {
-  const answering = isStale ? <Badge tone="busy">partly out of date</Badge> : <Badge tone="good">live</Badge>;
+function Pulse(props: {
+  status?: PlatformStatus;
+  error?: string;
+  isStale: boolean;
+  incidents: Incident[] | undefined;
+}) {
+  const { status, error, isStale } = props;
+  const incidents = props.incidents?.length;
+  const answering = isStale ? (
+    <Badge tone="busy">partly out of date</Badge>
+  ) : (
+    <Badge tone={incidents === 0 ? 'good' : 'quiet'}>live</Badge>
+  );
   return (
     <p class="pulse">
+      {incidents ? (
+        <a class="badge bad" href={href([])}>
+          {countOf(incidents, 'incident')}
+        </a>
+      ) : null}
       <span role="status">{error === undefined ? status && answering : <Badge tone="bad">not answering</Badge>}</span>
       {status && (
         <span class="quiet">
@@ -136,25 +149,29 @@ function Pulse({ status, error, isStale }: { status?: PlatformStatus; error?: st
 function useAddress(): Address {
   const [hash, setHash] = useState(location.hash);
   useEffect(() => {
-    const follow = () => setHash(location.hash);
+    const follow = ({ oldURL }: HashChangeEvent) => {
+      noteDeparture(new URL(oldURL).hash);
+      setHash(location.hash);
+    };
     addEventListener('hashchange', follow);
-    follow();
+    setHash(location.hash);
     return () => removeEventListener('hashchange', follow);
   }, []);
   return parseAddress(hash);
 }
 
 /**
- * Scrolls to the top and moves the focus there when the page changes. A filter changes only the query, and keeps both.
+ * Moves the focus to the top when the page changes, and scrolls there unless the user goes back. A filter changes only the query, and keeps both.
  */
 function useArrival({ segments }: Address, focus: () => void): void {
   const place = href(segments);
-  const last = useRef(place);
+  const visited = useRef({ last: place, before: '' });
   useEffect(() => {
     document.querySelector('nav [aria-current]')?.scrollIntoView({ block: 'nearest', inline: 'center' });
-    if (last.current === place) return;
-    last.current = place;
-    scrollTo(0, 0);
+    const { last, before } = visited.current;
+    if (last === place) return undefined;
+    visited.current = { last: place, before: last };
     focus();
+    return scrollToPlace(location.hash, place === before);
   }, [place]);
 }

@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks';
 import type { LedgerReport } from '../status.ts';
+import { href } from './address.ts';
 import { ask } from './api.ts';
 import { formatCount, formatTime } from './format.ts';
 import { Action } from './parts/action.tsx';
@@ -54,7 +55,7 @@ export function LedgerPage() {
                 {MARKS[verdict].sign}
               </span>
               <div>
-                <Invariant line={name} />
+                <Invariant line={name} isBroken={verdict === 'broken'} />
                 {inFlight > 0 && <div class="quiet">{formatCount(inFlight)} in flight, and not checked yet</div>}
                 {breaches.map((breach) => (
                   <div key={breach} class="bad">
@@ -73,7 +74,7 @@ export function LedgerPage() {
         </ul>
         {report?.remarks.map((remark) => (
           <p key={remark} class="quiet">
-            {remark}
+            {remark} <ParkedLink remark={remark} />
           </p>
         ))}
       </Panel>
@@ -81,15 +82,21 @@ export function LedgerPage() {
   );
 }
 
+/** Links a remark on parked records to their page. */
+function ParkedLink({ remark }: { remark: string }) {
+  const [, group] = /^Parked by (\S+):/.exec(remark) ?? [];
+  return group === undefined ? null : <a href={href(['parked', group])}>Open the parked records</a>;
+}
+
 /**
- * Shows one invariant.
- * @param line the invariant's name, a colon, and its sentence.
+ * Shows the sentence of one invariant, and its name only where an operator must refer to it.
+ * @param props `line` has the invariant's name, a colon, and its sentence.
  */
-function Invariant({ line }: { line: string }) {
+function Invariant({ line, isBroken }: { line: string; isBroken: boolean }) {
   const [name, ...says] = line.split(': ');
   return (
-    <>
-      {says.join(': ')} <small class="quiet">{name}</small>
-    </>
+    <span title={name}>
+      {says.join(': ')} {isBroken && <small class="quiet">{name}</small>}
+    </span>
   );
 }

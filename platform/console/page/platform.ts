@@ -1,6 +1,7 @@
 import type { Outline } from '@tradewind/core/parts/outline-types.ts';
 import { createContext } from 'preact';
 import { useContext } from 'preact/hooks';
+import type { Incident } from '../incidents/incident.ts';
 import type { PlatformStatus } from '../status.ts';
 import type { ConsolePage } from './extension.d.ts';
 
@@ -8,6 +9,8 @@ import type { ConsolePage } from './extension.d.ts';
 export interface Platform {
   system: Outline;
   status: PlatformStatus | undefined;
+  /** What is wrong now; undefined until that is known. */
+  incidents: Incident[] | undefined;
   ownPages: ConsolePage[];
 }
 

@@ -11,6 +11,7 @@ import { ask } from './api.ts';
 import { formatCount } from './format.ts';
 import { Action } from './parts/action.tsx';
 import { Empty, Failure, Panel } from './parts/layout.tsx';
+import { usePlatform } from './platform.ts';
 import { usePolled } from './poll.ts';
 
 const ACTIONS: [ReplicaAction, string][] = [
@@ -29,6 +30,18 @@ const SELDOM_MS = 5_000;
 
 /** The page of replicas: each one's share of the requests, why callers avoid it, and buttons to make it fail. */
 export function ReplicasPage() {
+  const outages = usePlatform().incidents?.filter(({ cure }) => cure.page.path[0] === 'replicas') ?? [];
+  return (
+    <>
+      {outages.map(({ kind, cause, error }) => (
+        <Failure key={kind} error={error ? `${cause} (${error}).` : `${cause}.`} />
+      ))}
+      <Replicas />
+    </>
+  );
+}
+
+function Replicas() {
   const { value: view, error } = usePolled(
     () => ask<ReplicaView>('replicas'),
     (last) => (isEmpty(last) ? SELDOM_MS : EVERY_MS),

@@ -508,6 +508,11 @@ declare module 'tradewind/event-store/port.ts' {
       stream: string;
       version: Version;
     }[]>;
+    /**
+     * Streams whose names start with `prefix` and that began before a position of `readAll`, the newest first. The work is bounded,
+     * so a page may be short or empty although `next` is set.
+     */
+    listNewestStreams(prefix: string, before: number, limit: number): Promise<NewestStreams>;
     /** Deletes inbox rows and responses that are older than these instants (epoch ms). */
     prune(before: {
       inbox: number;
@@ -516,6 +521,15 @@ declare module 'tradewind/event-store/port.ts' {
     /** Rejects with `store-unavailable` when the database does not answer. */
     ping(): Promise<void>;
     close(): Promise<void>;
+  }
+  export interface NewestStreams {
+    /** Each stream with the position of its first event. */
+    streams: {
+      stream: string;
+      position: number;
+    }[];
+    /** The `before` of the next page. It is absent if no older stream is left. */
+    next?: number | undefined;
   }
   /** What retention needs of a store. */
   export interface Removing {
@@ -1398,6 +1412,8 @@ declare module 'tradewind/internal/chassis/tracer.ts' {
     keepFailed?(name: string, span: SpanStart & SpanEnd & {
       startedAt: number;
     }): void;
+    /** Whether this tracer has lately recorded a span of a trace. A line of the log has only the trace's id, and not its flags. */
+    hasRecorded?(traceId: string): boolean;
     /** Runs the user's code, so that the spans which that code makes are children of `parent`. */
     within?<Result>(parent: string | undefined, work: () => Result): Result;
   }
@@ -8302,11 +8318,7 @@ declare module 'tradewind/internal/platform/cli/pagination.ts' {
 }
 
 declare module 'tradewind/internal/platform/cli/system-names.ts' {
-  /** A route, as a manifest and the OpenAPI document both name it. */
-  interface RouteName {
-    method: string;
-    path: string;
-  }
+  import { type RouteName } from 'tradewind/internal/platform/console/system-parts.ts';
   /** The names in a system that commands take, for help and completion. */
   export interface SystemNames {
     services: string[];
@@ -8316,12 +8328,13 @@ declare module 'tradewind/internal/platform/cli/system-names.ts' {
     /** The consumer groups that park records. */
     groups: string[];
     sagas: string[];
+    /** The schedules, as `SERVICE.NAME`. */
+    schedules: string[];
     /** The views and projections, as `SERVICE.VIEW`. */
     views: string[];
     /** The public routes, without those that the runtime adds for sagas, views, consumer groups and topics. */
     routes: RouteName[];
   }
-  export {};
 }
 
 declare module 'tradewind/internal/platform/cli/table.ts' {
@@ -8686,6 +8699,14 @@ declare module 'tradewind/internal/platform/client/typed/transport.ts' {
     onRetry?: ((error: RequestFailed) => void) | undefined;
     /** Replaces the global `fetch`, to add headers or to send cookies. */
     fetch?: ((url: string, init: RequestInit) => Promise<Response>) | undefined;
+  }
+}
+
+declare module 'tradewind/internal/platform/console/system-parts.ts' {
+  /** A route, as a manifest and the OpenAPI document both name it. */
+  export interface RouteName {
+    method: string;
+    path: string;
   }
 }
 

@@ -1,3 +1,4 @@
+import { readIncidents } from '@tradewind/console/incidents/read.ts';
 import type { ConsoleSources } from '@tradewind/console/mount.ts';
 import { outlineOf } from '@tradewind/core/systems/runtime/outline.ts';
 import { toLedgerReport } from './ledger-check.ts';
@@ -12,10 +13,13 @@ export function consoleSourcesOf(
   servers: Servers,
   gateway: (token?: string) => ReturnType<StatusSources['gateway']>,
 ): ConsoleSources {
+  const system = outlineOf(servers.system);
+  const status = (token?: string) => servers.status(() => gateway(token));
   return {
-    system: outlineOf(servers.system),
+    system,
     brokers: servers.brokers,
-    status: (token) => servers.status(() => gateway(token)),
+    status,
+    incidents: async (token) => readIncidents(system, await gateway(token), () => status(token)),
     storage: servers.storage,
     ledger: async () => toLedgerReport(await servers.checkLedger()),
   };

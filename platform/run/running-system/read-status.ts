@@ -44,7 +44,8 @@ export async function readStatus(
   };
   const withWorkers = system.services.filter(({ parts }) => parts.some(({ kind }) => kind === 'worker'));
   const [counts, queues, groups, outboxes, heartbeats] = await Promise.all([
-    system.counts === undefined ? {} : fetchJson<PlatformStatus['counts']>(system.counts, gateway),
+    // The rest of the status matters most while the service that counts is down.
+    system.counts === undefined ? {} : fetchJson<PlatformStatus['counts']>(system.counts, gateway).catch(() => ({})),
     tasks.depths().then(async (depths) => addWaiting(depths, await backlogs(depths.map(({ queue }) => queue)))),
     log
       .groups()

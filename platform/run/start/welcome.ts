@@ -81,6 +81,7 @@ function isForOperators({ path: own, service }: PublicRoute, { services }: Manif
     `/views/${service}.`,
     `/dead-letters/${service}/`,
     `/worker-states/${service}/`,
+    `/schedule-states/${service}.`,
     `/log/${service}/`,
     `/personal-data/${service}/`,
   ].some((prefix) => `${own}/`.startsWith(prefix));

@@ -266,7 +266,7 @@ async function showsCorrections(): Promise<void> {
   await onConsole(`#/orders/${body.orderId}`, async (page) => {
     await page.getByRole('row', { name: `1 × ${productId} refunded It came broken.` }).waitFor();
     await page.getByRole('link', { name: 'Place an order' }).click();
-    await page.getByRole('searchbox').fill(productId);
+    await page.getByRole('searchbox', { name: 'Search' }).fill(productId);
     await page.getByText(`Id ${productId}.`).waitFor();
     const change = { name: 'Teapot', price: { amount: 777, currency: 'EUR' } };
     await client.send({ method: 'PATCH', path: `/products/${productId}`, key: 'change', body: change });
@@ -332,7 +332,7 @@ async function showsPrices(): Promise<void> {
       body: { productId: `z-${currency}`, name: currency, price: { amount: 12_500, currency } },
     });
   await onConsole('#/place-order', async (page) => {
-    await page.getByRole('searchbox').fill('z-');
+    await page.getByRole('searchbox', { name: 'Search' }).fill('z-');
     const products = page.getByRole('combobox', { name: 'Product' }).getByRole('option');
     await products.getByText('IQD').waitFor({ state: 'attached' });
     const shown = (await products.allTextContents()).filter((each) => /^[A-Z]{3},/.test(each));
@@ -403,7 +403,7 @@ async function photograph(page: Page): Promise<void> {
     await page.screenshot({ path: path.join(IMAGES, name) });
   };
   await page.getByRole('region', { name: 'Trace', exact: true }).screenshot({ path: path.join(IMAGES, 'trace.png') });
-  await page.getByRole('link', { name: 'Map', exact: true }).click();
+  await page.getByRole('link', { name: /^Overview/ }).click();
   await page.mouse.move(0, 0);
   await page.setViewportSize({ width: 1280, height: 1000 });
   await sleep(32_000); // The wait lets the chart fill with data.
@@ -419,7 +419,7 @@ async function photograph(page: Page): Promise<void> {
 const PAGES = {
   '#/map': 'ReserveCredit',
   '#/map/orders': 'OrderConfirmed',
-  '#/sagas': 'console-1',
+  '#/sagas': 'Steps of saga',
   '#/sagas/saga/console-1': 'SagaEnded',
   '#/views': 'audit-trail',
   '#/routes?route=POST+%2Forders': 'Add to lines',

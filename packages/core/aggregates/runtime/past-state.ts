@@ -8,6 +8,7 @@ import { attributionOf } from '@tradewind/messages/principal.ts';
 import { scopedId } from '@tradewind/messages/tenant.ts';
 import { z } from 'zod';
 import { describeRoute } from '../../http/describe-route.ts';
+import { NOTHING, optional } from '../../http/optional.ts';
 import { toTenantedSpec } from '../../http/route.ts';
 import { streamId } from '../../http/write-request.ts';
 import type { PartContext } from '../../parts/part.ts';
@@ -20,6 +21,7 @@ const VERSION = /^\d{1,9}$/;
 const time = z.iso.datetime({ offset: true });
 
 const query = z.strictObject({
+  optional,
   at: z
     .union([z.string().regex(VERSION), time], 'Write a version, or a time such as 2026-01-31T09:00:00Z')
     .optional()
@@ -37,6 +39,9 @@ const pastStateSchema = z.strictObject({
         version: z.int(),
         time: z.string(),
         type: z.string(),
+        correlationId: z
+          .string()
+          .meta({ description: 'The id of the saga that has caused it, or else that of the aggregate.' }),
         by: z.string(),
         roles: z
           .array(z.string())
@@ -73,10 +78,11 @@ export function pastStateRoute(rules: AggregateRules, context: PartContext): Rou
     method: 'GET',
     params: z.strictObject({ id: streamId }),
     query,
-    responses: { 200: { description: 'Its state then.', schema: pastStateSchema } },
+    responses: { 200: { description: 'Its state then.', schema: pastStateSchema }, 204: NOTHING },
     problems: ['aggregate-unknown'],
-    async handle({ params: { id }, query: { at }, tenant }) {
+    async handle({ params: { id }, query: { at, optional: isOptional }, tenant }) {
       const { past, state, latest } = await foldUpTo(`${storedNameOf(rules)}-${scopedId(tenant, id)}`, at);
+      if (latest === 0 && isOptional) return { status: 204 };
       if (latest === 0) {
         const why = await explainUnknownId(context.store, storedNameOf(rules), tenant, id);
         throw new Problem('aggregate-unknown', `There is no such ${rules.name}.${why}`);
@@ -84,6 +90,7 @@ export function pastStateRoute(rules: AggregateRules, context: PartContext): Rou
       const events = past.map((event) => ({
         version: event.streamversion ?? 0,
         time: event.time,
+        correlationId: event.correlationid,
         ...decoder.decode(event),
         ...attributionOf(event),
       }));

@@ -16,8 +16,11 @@ const FROM_AGE_MS = 10_000;
 const AGAIN_AFTER_MS = 60_000;
 const MAX_LABEL_LENGTH = 160;
 
+/** The reason of a copy that gets no call, since its command can never succeed. */
+export const FAILED_BEFORE = 'an earlier call has failed for good';
+
 /** The last error of a command, with its time in epoch milliseconds. */
-interface Failure {
+export interface Failure {
   error: string;
   at: number;
   /** The command's tenant as messages name it, or `.` for the first. The id of a reaction's command does not tell it. */
@@ -98,9 +101,15 @@ async function record(store: EventStore, failed: Failed, failure: Failure): Prom
   const { revision, data: last } = await failureLevels.read(store, id);
   const dead = deadCopyAfter(failed, last?.dead);
   const isKept = failed.lasts || dead !== undefined;
-  if (dead !== last?.dead || (isKept && isNews(failure, last)))
-    await failureLevels.write(store, revision, { ...failure, dead }, id);
+  const noted = chooseFailure(failure, last);
+  if (dead !== last?.dead || (isKept && isNews(noted, last)))
+    await failureLevels.write(store, revision, { ...noted, dead }, id);
   return dead !== undefined && dead !== time && canBeDropped(failed);
+}
+
+/** A copy that got no call has no error of its own, so that of the last call stays. */
+function chooseFailure(failure: Failure, last: Failure | undefined): Failure {
+  return last && failure.error === FAILED_BEFORE ? last : failure;
 }
 
 function isNews({ error, at }: Failure, last: Failure | undefined): boolean {

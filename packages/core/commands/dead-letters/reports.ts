@@ -3,7 +3,7 @@ import type { SagaDirectory } from '../../parts/runtime/saga-directory.ts';
 import type { UndoAttributes } from '../engine-events.ts';
 import type { CommandReport } from '../report.ts';
 import { receiptLevels } from '../runtime/receipt-store.ts';
-import { failureLevels } from './failures.ts';
+import { failureLevels, type Failure } from './failures.ts';
 
 type CommandName = { id: string } & Pick<UndoAttributes, 'undoes'>;
 
@@ -18,23 +18,30 @@ export async function reportOn(
     ...new Set([id, undoes].flatMap((each) => [failureLevels.nameOf(each), receiptLevels.nameOf(each)])),
   ]);
   const dataOf = (wanted: string) => levels.find(({ name }) => name === wanted)?.data;
-  const failure = findAwaitedFailure(command, dataOf) ?? failureLevels.pick(dataOf, id);
+  const awaited = findAwaitedFailure(command, dataOf);
+  const failure = awaited ?? failureLevels.pick(dataOf, id);
   const sent = await directory?.find(id);
   const superseded = supersededBy(command, dataOf) ?? (sent?.isAnswered && 'answered');
   return {
-    ...(failure && { failure: { error: failure.error, at: new Date(failure.at).toISOString() } }),
+    ...(failure && { failure: describeFailure(failure, awaited !== undefined) }),
     ...(superseded && { superseded }),
     ...(sent && { saga: sent.saga }),
   };
 }
 
+function describeFailure({ error, at, dead }: Failure, isOfStep: boolean): CommandReport['failure'] {
+  return {
+    error,
+    at: new Date(at).toISOString(),
+    ...(isOfStep && { isOfStep }),
+    ...(dead !== undefined && { isDead: true }),
+  };
+}
+
 /** Returns the last error of the command that a compensation waits for. */
 function findAwaitedFailure({ undoes }: CommandName, dataOf: (level: string) => unknown) {
-  const failure =
-    undoes !== undefined && receiptLevels.pick(dataOf, undoes).begun && failureLevels.pick(dataOf, undoes);
-  return failure
-    ? { ...failure, error: `${failure.error} (from its step, which must end before it is undone)` }
-    : undefined;
+  const hasBegun = undoes !== undefined && receiptLevels.pick(dataOf, undoes).begun;
+  return hasBegun ? failureLevels.pick(dataOf, undoes) : undefined;
 }
 
 /**

@@ -6,11 +6,13 @@ import { attributionOf } from '@tradewind/messages/principal.ts';
 import { endedByHand } from '../domain/events.ts';
 import type { SagaState } from '../domain/state.ts';
 import { Journal } from '../journal.ts';
+import { qualifiedName } from '../needs.ts';
 import type { Sagas } from '../runtime/sagas.ts';
 import { timeoutLevels } from '../runtime/timeouts.ts';
 import { countNeeds, isNudge, findTimer, readFirstTimers, type TimerData } from '../timer.ts';
 import { matches } from './filter.ts';
 import { summarise, traceOf, type Moment } from './history.ts';
+import { readByIds, readNewest, type ListCursor } from './pages.ts';
 import { progressOf } from './progress.ts';
 import {
   openStates,
@@ -26,7 +28,7 @@ import { kindOfWait, mendableOf, needOf, waitingAt, waitsOf, type SeenTimer } fr
 const MAX_OPEN = 10_000;
 /** The most streams that are read for one response, or fewer on a slow store. Ended sagas have no index. */
 const MAX_READ = 5_000;
-const MAX_READING_MS = 2_000;
+export const MAX_READING_MS = 2_000;
 /** The number of streams loaded at a time, so that the store's other work goes on in between. */
 const BATCH_SIZE = 100;
 
@@ -37,12 +39,8 @@ export interface SagaQuery extends SagaFilter {
   /** The last saga of the previous page. */
   after?: ListCursor | undefined;
   countEnded: boolean;
-}
-
-/** A position in a list of sagas. Open sagas are ordered by `since` and id, all others by id. */
-export interface ListCursor {
-  id: string;
-  since: number;
+  order?: 'newest' | undefined;
+  withinMs?: number | undefined;
 }
 
 interface OpenSaga extends ListCursor {
@@ -86,6 +84,7 @@ export class SagaInspector {
     return {
       name: definition.title,
       service: definition.contract.service,
+      group: qualifiedName(definition),
       idField: definition.id,
       stepTimeoutMs: this.#sagas.parts.settings.stepTimeoutMs,
       counts: { running: 0, completing: 0, compensating: 0, 'compensation-failed': 0, ...countBy(open, 'state') },
@@ -94,8 +93,8 @@ export class SagaInspector {
       waiting: waitingAt(open, definition.steps),
       timedOut: await this.#listTimedOut(),
       complete: areAll,
-      ...(query.countEnded && { ended: await this.#countEnded() }),
-      ...(await (isOpen ? this.#listOpen(open, query) : this.#listById(open, query))),
+      ...(query.countEnded && { ended: await this.#countEnded(query) }),
+      ...(await (isOpen ? this.#listOpen(open, query) : this.#listAny(open, query))),
     };
   }
 
@@ -108,6 +107,7 @@ export class SagaInspector {
     const byHand = history.flatMap((each) => (each.byHand ? { ...each.byHand, at: each.envelope.time } : []));
     return {
       name: this.#sagas.definition.title,
+      group: qualifiedName(this.#sagas.definition),
       ...found.summary,
       input: this.#sagas.inputOf(found.state),
       progress: progressOf(history),
@@ -213,10 +213,11 @@ export class SagaInspector {
 
   async #listOpen(open: OpenSaga[], query: SagaQuery): Promise<Page> {
     const { state, limit, after } = query;
+    const compare = query.order === 'newest' ? (a: ListCursor, b: ListCursor) => byAge(b, a) : byAge;
     const wanted = (query.needsOperator ? open.filter(isMarked) : open)
       .filter((each) => (state === 'open' || each.state === state) && (!after || compare(each, after) > 0))
       .sort(compare);
-    const isSpent = this.#startBudget();
+    const isSpent = this.#startBudget(query);
     const sagas: SagaSummary[] = [];
     let read = 0;
     while (read < wanted.length && sagas.length < limit && !isSpent(read)) {
@@ -230,11 +231,11 @@ export class SagaInspector {
     return { sagas, next: read < wanted.length ? wanted[read - 1] : undefined };
   }
 
-  async #listById(open: OpenSaga[], query: SagaQuery): Promise<Page> {
-    const { limit, after } = query;
+  async #listAny(open: OpenSaga[], query: SagaQuery): Promise<Page> {
+    const { limit } = query;
     const sagas: SagaSummary[] = [];
     if (limit === 0) return { sagas };
-    const next = await this.#scan(after?.id ?? '', open, (saga) => {
+    const next = await this.#scan(query, open, (saga) => {
       if (!this.#isWanted(saga, query)) return true;
       if (sagas.length === limit) return false;
       sagas.push(saga);
@@ -243,9 +244,9 @@ export class SagaInspector {
     return { sagas, next };
   }
 
-  async #countEnded(): Promise<NonNullable<SagaList['ended']>> {
+  async #countEnded({ withinMs }: SagaQuery): Promise<NonNullable<SagaList['ended']>> {
     const ended = { confirmed: 0, cancelled: 0 };
-    const next = await this.#scan('', [], ({ state }) => {
+    const next = await this.#scan({ withinMs }, [], ({ state }) => {
       if (state === 'confirmed' || state === 'cancelled') ended[state] += 1;
       return true;
     });
@@ -253,33 +254,35 @@ export class SagaInspector {
   }
 
   /**
-   * Passes sagas to `take` in the order of their ids, until `take` returns false or one response's limits on streams
+   * Passes sagas to `take` in the order of the query, until `take` returns false or one response's limits on streams
    * and time are reached.
    * @returns the last saga that was taken, unless none is left after it.
    */
   async #scan(
-    afterId: string,
+    query: Pick<SagaQuery, 'after' | 'order' | 'withinMs'>,
     open: OpenSaga[],
     take: (saga: SagaSummary) => boolean,
   ): Promise<ListCursor | undefined> {
-    const isSpent = this.#startBudget();
-    let id = afterId;
+    const isSpent = this.#startBudget(query);
+    const readPage = query.order === 'newest' ? readNewest : readByIds;
+    let last = query.after;
     for (let read = 0; ; read += BATCH_SIZE) {
-      const streams = await this.#store.listStreams(this.#prefix, this.#prefix + id, BATCH_SIZE);
-      const ids = streams.map(({ stream }) => stream.slice(this.#prefix.length));
-      if (ids.length === 0) return undefined;
-      if (isSpent(read)) return { id, since: 0 };
+      const { places, next } = await readPage(this.#store, this.#prefix, last, BATCH_SIZE);
+      if (places.length === 0 && !next) return undefined;
+      if (isSpent(read)) return last;
+      const ids = places.map(({ id }) => id);
       for (const { summary: saga } of await this.#read(ids, open)) {
-        if (!take(saga)) return { id, since: 0 };
-        id = saga.id;
+        if (!take(saga)) return last;
+        last = places[ids.indexOf(saga.id)];
       }
-      id = ids.at(-1) ?? id;
+      if (!next) return undefined;
+      last = next;
     }
   }
 
   /** Returns a function that says whether a response has read as many streams, or for as long, as it may. */
-  #startBudget(): (read: number) => boolean {
-    const until = this.#clock.elapsed() + MAX_READING_MS;
+  #startBudget({ withinMs = MAX_READING_MS }: Pick<SagaQuery, 'withinMs'> = {}): (read: number) => boolean {
+    const until = this.#clock.elapsed() + withinMs;
     return (read) => read >= MAX_READ || (read > 0 && this.#clock.elapsed() >= until);
   }
 
@@ -326,7 +329,7 @@ function isMarked({ timer }: OpenSaga): boolean {
   return (timer.parked ?? timer.overdue) !== undefined || timer.isLate === true;
 }
 
-function compare(a: ListCursor, b: ListCursor): number {
+function byAge(a: ListCursor, b: ListCursor): number {
   return a.since - b.since || Number(a.id > b.id) - Number(a.id < b.id);
 }
 

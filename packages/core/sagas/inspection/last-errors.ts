@@ -13,12 +13,15 @@ export type LastError = NonNullable<CommandReport['failure']> & { step: string }
  */
 export async function fetchLastErrors(
   { waits = [] }: Pick<SagaSummary, 'waits'>,
-  get: (path: string) => Promise<CommandReport>,
+  get: (path: string) => Promise<CommandReport | undefined>,
 ): Promise<LastError[]> {
-  const unanswered = waits.flatMap(({ step, command }) => (command ? { step, ...command } : []));
-  const asked = unanswered.slice(0, MAX_LOOKED_UP).map(async ({ step, service, ...ids }) => {
+  const unanswered = waits.flatMap(({ step, undoes, command }) =>
+    command ? { step, undone: undoes?.step, ...command } : [],
+  );
+  const asked = unanswered.slice(0, MAX_LOOKED_UP).map(async ({ step, undone = step, service, ...ids }) => {
     const report = await get(reportPath(service, ids)).catch(() => undefined);
-    return report?.failure ? [{ step, ...report.failure }] : [];
+    const { failure } = report ?? {};
+    return failure ? [{ step: failure.isOfStep ? undone : step, ...failure }] : [];
   });
   return (await Promise.all(asked)).flat();
 }

@@ -27,6 +27,9 @@ const waitSchema = z.strictObject({
     description: '`unknown`: the process that answers does not know the step.',
   }),
   message: z.string().optional().meta({ description: 'The command that is not answered, or the awaited event.' }),
+  undoes: z.strictObject({ step: z.string(), message: z.string() }).optional().meta({
+    description: 'For a compensation: its step with that command, which must end before it is undone.',
+  }),
   attempt: count.optional(),
   command: z.strictObject({ service: z.string(), id: z.string(), undoes: z.string().optional() }).optional().meta({
     description:
@@ -68,13 +71,18 @@ export const listSchema = z
   .strictObject({
     name: z.string(),
     service: z.string(),
+    group: z.string().optional().meta({ description: 'Its consumer group, under whose name its events are parked.' }),
     idField: z.string(),
     stepTimeoutMs: count.optional().meta({ description: 'The `STEP_TIMEOUT_MS` of the process that answers.' }),
     counts: z.record(z.enum(openStates), count),
     needOperator: count.optional().meta({ description: 'The open sagas that have `needsOperator`, in any state.' }),
     atSteps: z.record(z.string(), count).meta({ description: 'Open sagas, by the first step that they are at.' }),
     waiting: z
-      .array(waitSchema.pick({ step: true, for: true, message: true }).extend({ sagas: count, since: instant }))
+      .array(
+        waitSchema
+          .pick({ step: true, for: true, message: true, undoes: true })
+          .extend({ sagas: count, since: instant }),
+      )
       .optional()
       .meta({ description: 'What the sagas at each step wait for, and since when the oldest has.' }),
     timedOut: z
@@ -130,6 +138,7 @@ const endedByHand = z.strictObject({
 export const storySchema = summarySchema
   .extend({
     name: z.string(),
+    group: listSchema.shape.group,
     input: z.unknown(),
     progress: z.array(stepProgress).meta({ description: 'Its steps, and then the compensations that it needs.' }),
     mendable: z

@@ -1,6 +1,6 @@
 import { nameOf } from '@tradewind/messages/contract.ts';
 import type { SagaDefinition, StepDefinition } from '../definition.ts';
-import { baseOf } from '../domain/instance.ts';
+import { baseOf, suffixOf } from '../domain/instance.ts';
 import { childOf, itemKeyOf, underway, type PendingStep, type SagaState, type Underway } from '../domain/state.ts';
 import { findStep } from '../find-step.ts';
 import { possibleAnswersOf } from '../mending/answers.ts';
@@ -36,6 +36,7 @@ export function waitsOf(
     const { dueAt, resent = 0 } = findAwaited(timer, pending);
     return {
       ...found,
+      ...(!saga.done.some((each) => each.step === undoneInstanceOf(step, declared)) && undoneBy(declared, steps)),
       ...commandOf(declared, () => nameCommand?.(saga, pending)),
       ...reasonOf(declared, attempt + resent, dueAt === undefined ? {} : { until: new Date(dueAt).toISOString() }),
     };
@@ -53,6 +54,7 @@ export function waitingAt(
     all.slice(0, 1).map((oldest) => ({
       step: oldest.step,
       ...(hasFailed(oldest) ? { for: 'operator' as const } : kindOfWait(findStep(steps, oldest.step))),
+      ...undoneBy(findStep(steps, oldest.step), steps),
       sagas: all.length,
       since: new Date(oldest.since).toISOString(),
     })),
@@ -64,6 +66,16 @@ export function kindOfWait(step: StepDefinition | undefined): Pick<Wait, 'for' |
   if (step?.kind === 'child' || step?.kind === 'parent') return { for: step.kind };
   const { for: what, message } = reasonOf(step, 1, {});
   return { for: what, ...(message !== undefined && { message }) };
+}
+
+/** Names the step that a compensation undoes, if that has sent a command. */
+function undoneBy(step: StepDefinition | undefined, steps: SagaDefinition['steps']): Pick<Wait, 'undoes'> {
+  const undone = step?.undoes === undefined ? undefined : steps.get(step.undoes);
+  return undone?.kind === 'command' ? { undoes: { step: undone.name, message: nameOf(undone.send) } } : {};
+}
+
+function undoneInstanceOf(instance: string, step: StepDefinition | undefined): string {
+  return `${step?.undoes}${suffixOf(instance)}`;
 }
 
 function findAwaited({ awaited }: TimerData, { step, attempt }: PendingStep): Partial<AwaitedStep> {

@@ -6,14 +6,16 @@ import { explainUnknownId } from '@tradewind/event-store/unknown-id.ts';
 import { scopedId, unscopedId } from '@tradewind/messages/tenant.ts';
 import { z } from 'zod';
 import { describeRoute } from '../../http/describe-route.ts';
+import { NOTHING, optional } from '../../http/optional.ts';
 import { toRouteSpec } from '../../http/route.ts';
 import { streamId, toLineage } from '../../http/write-request.ts';
 import type { PartContext } from '../../parts/part.ts';
 import { ID_RULE, isStreamId } from '../../parts/stream-id.ts';
 import type { SagaState } from '../domain/state.ts';
-import { SagaInspector, type ListCursor } from '../inspection/inspector.ts';
+import { MAX_READING_MS, SagaInspector } from '../inspection/inspector.ts';
 import { INTERVENTION_PATHS, MAX_IDS, type InterventionAction } from '../inspection/intervene-all.ts';
 import { intervene, STATE_FOR } from '../inspection/interventions.ts';
+import type { ListCursor } from '../inspection/pages.ts';
 import { filterSchema, interventionResultSchema, listSchema, sagaStates, storySchema } from '../inspection/schemas.ts';
 import type { Sagas } from '../runtime/sagas.ts';
 import { mendRoutes } from './mend-route.ts';
@@ -27,6 +29,12 @@ const listQuery = filterSchema.extend({
     .meta({
       description: 'Open sagas come longest at their step first; with ended ones, the order is that of the ids.',
     }),
+  order: z.literal('newest').optional().meta({
+    description: 'Open sagas come latest at their step first; with ended ones, those that started last come first.',
+  }),
+  withinMs: z.coerce.number().int().min(1).max(MAX_READING_MS).optional().meta({
+    description: 'Ends the search of a page, and the count of ended sagas, after this time.',
+  }),
   needsOperator: z.literal('true').optional().meta({ description: 'Only the sagas that have `needsOperator`.' }),
   limit: z.coerce.number().int().min(0).max(200).default(50),
   cursor: z.string().optional().meta({ description: '`nextCursor` of the previous page.' }),
@@ -111,13 +119,14 @@ export function operatorRoutes(context: PartContext, sagas: Sagas): Route[] {
       ...describe('get', '/{id}', `One ${name} with its steps, its events and its trace.`),
       method: 'GET',
       params,
-      query: z.looseObject({}),
-      responses: { 200: { description: 'As its store holds it now.', schema: storySchema } },
+      query: z.looseObject({ optional }),
+      responses: { 200: { description: 'As its store holds it now.', schema: storySchema }, 204: NOTHING },
       problems: ['saga-unknown'],
       async handle({ params: { id }, query, tenant }) {
         // The query keeps its tenant only in a system that has none.
         if ('tenant' in query) throw unknown();
         const story = await inspector.story(scopedId(tenant, id));
+        if (!story && query.optional) return { status: 204 };
         if (!story) throw unknown(await explainUnknownId(context.store, sagas.definition.name, tenant, id));
         return { status: 200, body: story };
       },

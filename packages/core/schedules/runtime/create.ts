@@ -8,19 +8,22 @@ import type { CreatedPart, PartContext } from '../../parts/part.ts';
 import type { Implied } from '../../parts/recovery.ts';
 import { createEventConsumer } from '../../parts/runtime/event-consumer.ts';
 import { findFirstStart } from '../../parts/runtime/first-start.ts';
-import { streamOf, toScheduleTimer, type ScheduleTimer } from '../../parts/schedule-names.ts';
+import { streamOf, type ScheduleTimer } from '../../parts/schedule-names.ts';
 import { sagaHost } from '../../sagas/host.ts';
 import type { ScheduleDefinition } from '../definition.ts';
 import { triggersOf, groupIn } from '../part.ts';
 import { describeNextTicks } from '../ticks.ts';
 import { findOverruled, readingOf } from './changed-reading.ts';
 import { ReadProgress } from './read-progress.ts';
+import { scheduleProblems, scheduleRoutes } from './routes.ts';
 import { ScheduleRuns } from './runs.ts';
+import { readTimers } from './stored-timers.ts';
 
-const PAGE = 200;
 /** The wait after the first review of the stored rules, and after one that could not change them all. */
 const FIRST_REVIEW_MS = 15_000;
 const LAST_REVIEW_MS = 7 * 86_400_000;
+
+type Served = CreatedPart<undefined> & { readUntil(): Promise<number>; start(): Promise<Stoppable[]> };
 
 export function createSchedule(definition: ScheduleDefinition, context: PartContext): CreatedPart<undefined> {
   const { name, each, retired } = definition;
@@ -29,7 +32,7 @@ export function createSchedule(definition: ScheduleDefinition, context: PartCont
       `the schedule ${name} would run for no tenant: give it key and startOn, so that an event of each tenant starts it`,
     );
   const runs = new ScheduleRuns(definition, context);
-  const { readUntil, start, ...served } = each
+  const { readUntil, start, ...served }: Served = each
     ? forEachId(definition, context, runs)
     : forSystem(definition, context, runs);
   context.use(sagaHost).addSchedule(name, async (id) => {
@@ -37,6 +40,8 @@ export function createSchedule(definition: ScheduleDefinition, context: PartCont
   });
   return {
     ...served,
+    routes: [...(served.routes ?? []), ...scheduleRoutes({ definition, context, runs })],
+    problems: { ...served.problems, ...scheduleProblems },
     start: async () => {
       const started = await start();
       if (!retired) announce(definition, context);
@@ -124,13 +129,10 @@ async function review(
   let stray: string | undefined;
   let isDone = true;
   runs.beginAdoption();
-  for (let after = streamOf(name, ''); !signal.aborted;) {
-    const page = await context.store.listTimers(after, PAGE);
-    const own = page.flatMap((timer) => toScheduleTimer(timer) ?? []).filter(({ schedule }) => schedule === name);
+  for await (const own of readTimers(context.store, name)) {
     isDone = (await Promise.all(own.map(update))).every(Boolean) && isDone;
     stray ??= own.find(({ id }) => id !== name)?.id;
-    if (own.length < PAGE) break;
-    after = page.at(-1)?.id ?? '';
+    if (signal.aborted) break;
   }
   warnOfStray(definition, context, stray);
   if (isDone) runs.endAdoption();

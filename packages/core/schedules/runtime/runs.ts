@@ -2,14 +2,11 @@ import { isDeepStrictEqual } from 'node:util';
 import { Aggregates, type VersionedState } from '@tradewind/event-store/aggregates.ts';
 import type { AppendEffects, OutgoingTask } from '@tradewind/event-store/port.ts';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
-import { asRecord } from '@tradewind/messages/as-record.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import type { EventType } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
-import { aboutScoped, scopedId, tenantOf, unscopedId } from '@tradewind/messages/tenant.ts';
-import { bindToNamedOwner } from '../../commands/owner.ts';
-import { commandTask } from '../../commands/runtime/command-task.ts';
-import { checkMadeData, EventWriter } from '../../parts/own-events.ts';
+import { aboutScoped, tenantOf, unscopedId } from '@tradewind/messages/tenant.ts';
+import { EventWriter } from '../../parts/own-events.ts';
 import type { PartContext } from '../../parts/part.ts';
 import { LONGEST_TIMER_MS, runIdOf, streamOf, type ScheduleTimer } from '../../parts/schedule-names.ts';
 import { readStreamId } from '../../parts/stream-id.ts';
@@ -17,6 +14,8 @@ import type { ScheduleDefinition } from '../definition.ts';
 import { hasRunAt, isNews, scheduleEvents, scheduleFold } from '../events.ts';
 import type { Running, ScheduleEvent, ScheduleState } from '../events.ts';
 import { chooseTick, describeRule, ticksOf } from '../ticks.ts';
+import { readSchedulePause } from './pause.ts';
+import { prepareRun } from './prepare-run.ts';
 
 const { ScheduleBegan, ScheduleChanged, ScheduleTicked, ScheduleEnded } = scheduleEvents;
 const ownEvents = new Decoder<EventType>(Object.values(scheduleEvents.events));
@@ -82,9 +81,24 @@ export class ScheduleRuns {
     return this.#change(id, async (before) => {
       if (await this.#tick(id, before, until)) return;
       const lateMs = this.#now - (before.state.running?.next ?? Infinity);
-      const waitMs = (await this.#isPaused(id)) ? Math.min(Math.max(lateMs, PAUSED.leastMs), PAUSED.mostMs) : 1_000;
+      const waitMs =
+        lateMs >= 0 && (await this.#isPaused(id)) ? Math.min(Math.max(lateMs, PAUSED.leastMs), PAUSED.mostMs) : 1_000;
       await this.#commit(id, before, lateMs >= 0 ? { dueAt: this.#now + waitMs } : {});
     });
+  }
+
+  /** Sets a timer back to its tick, since a pause has put it off. */
+  wake(id: string): Promise<void> {
+    return this.#change(id, async (before) => void (await this.#commit(id, before, {})));
+  }
+
+  async load(id: string): Promise<ScheduleState> {
+    return (await this.#states.loadOne(streamOf(this.#definition.name, id), true)).state;
+  }
+
+  /** The schedules of a suspended tenant do not tick. A schedule of the whole system belongs to no tenant. */
+  async isSuspended(id: string): Promise<boolean> {
+    return this.#definition.each !== undefined && (await this.#context.isTenantSuspended?.(tenantOf(id))) === true;
   }
 
   /** Lets the declared rule hold from now on, unless it holds from an earlier time already. */
@@ -113,7 +127,7 @@ export class ScheduleRuns {
 
   /** Whether a stream is that of a running schedule of the whole system, which no event has started. */
   async isOfSystem(id: string): Promise<boolean> {
-    const { running } = (await this.#states.loadOne(streamOf(this.#definition.name, id), true)).state;
+    const { running } = await this.load(id);
     return running !== undefined && running.event === undefined;
   }
 
@@ -150,9 +164,11 @@ export class ScheduleRuns {
     return this.#context.runtime.clock.now();
   }
 
-  /** The schedules of a suspended tenant do not tick. A schedule of the whole system belongs to no tenant. */
   async #isPaused(id: string): Promise<boolean> {
-    return this.#definition.each !== undefined && (await this.#context.isTenantSuspended?.(tenantOf(id))) === true;
+    return (
+      (await this.isSuspended(id)) ||
+      (await readSchedulePause(this.#context.store, this.#definition.name)) !== undefined
+    );
   }
 
   async #change(id: string, work: (before: Loaded) => Promise<void>): Promise<void> {
@@ -216,28 +232,16 @@ export class ScheduleRuns {
    * Starts the saga of a tick, before the tick is stored.
    * @returns the command to store with the tick, for a schedule that sends one.
    */
-  async #run(id: string, { event }: Running, at: number): Promise<OutgoingTask[]> {
-    const { name, each, target, data, missed } = this.#definition;
-    const runId = runIdOf(name, each && unscopedId(id), at);
-    const about = aboutScoped(scopedId(tenantOf(id), runId));
-    const cause = event && this.#triggers.decode(structuredClone(event)).data;
-    const made = data({ runId, at: new Date(at).toISOString() }, cause);
-    const sources = each ? [each.startOn] : [];
-    const causationid = `schedule:${this.#context.contract.service}:${about.correlationid}`;
-    if ('send' in target) {
-      const address = { id: causationid, ...about, causationid };
-      const series = missed === 'all' ? {} : { series: `${this.#context.contract.service}/${streamOf(name, id)}` };
-      const command = checkMadeData(target.send, made, sources);
-      const attributes = { ...series, ...bindToNamedOwner(target.reach, command) };
-      return [commandTask(this.#context, target.send, command, { ...address, attributes })];
-    }
-    const { input, id: field } = target.start.definition;
-    if (asRecord(made)[field] !== runId)
-      throw new Error(`data of the schedule ${name} must give runId as ${field}, so that each tick has its own saga`);
-    await this.#context
-      .use(target.start)
-      .startParsed(checkMadeData(input, made, sources), { cause: { causationid, ...about } });
-    return [];
+  async #run(id: string, running: Running, at: number): Promise<OutgoingTask[]> {
+    const { name, each } = this.#definition;
+    const tick = { runId: runIdOf(name, each && unscopedId(id), at), at: new Date(at).toISOString() };
+    const { tasks, start } = prepareRun(
+      { definition: this.#definition, context: this.#context, id, running },
+      tick,
+      'tick',
+    );
+    if (start) await start();
+    return tasks;
   }
 
   async #commit(id: string, before: Loaded, { events = [], tasks, causationid, dueAt }: Commit): Promise<Loaded> {

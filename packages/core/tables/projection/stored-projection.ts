@@ -1,5 +1,5 @@
 import type { Gap } from '../../views/life-cycle/gap.ts';
-import { countBehind, readEnds } from '../../views/life-cycle/positions.ts';
+import { countBehind, listUnread, readEnds } from '../../views/life-cycle/positions.ts';
 import type { FinishedBuild, StoredCode, StoredReadModel } from '../../views/life-cycle/read-model.ts';
 import { neverRebuilt, type RebuildState } from '../../views/rebuild/state.ts';
 import { findLoss } from './expiry.ts';
@@ -13,7 +13,7 @@ export const nothingStored: StoredReadModel = {
   isReadable: false,
   rebuild: neverRebuilt,
   findUnfinished: async () => undefined,
-  countBehind: async () => 0,
+  listUnread: async () => [],
   listGenerations: async () => [],
 };
 
@@ -33,7 +33,7 @@ export async function loadProjection(running: RunningProjection): Promise<Stored
     rebuild: toRebuildState(state),
     findRebuildError: async () => findRebuildError(running, await findObstacle()),
     findUnfinished: async () => describeUnfinished(running, state, await findObstacle()),
-    countBehind: async () => countBehind(positions, await readEnds(log, projection.topics)),
+    listUnread: async () => listUnread(positions, await readEnds(log, projection.topics)),
     async listGenerations() {
       const { fills } = projection.definition;
       const rows = await store.transact('read', (transaction) => store.contentsIn(transaction).count(fills));

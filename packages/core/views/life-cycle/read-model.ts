@@ -11,6 +11,7 @@ import type { Arrivals } from '../reading/arrivals.ts';
 import type { RebuildRequest, RebuildState } from '../rebuild/state.ts';
 import type { Position } from '../store/port.ts';
 import type { Gap } from './gap.ts';
+import type { Unread } from './positions.ts';
 
 /** What the declarations of a view and of a projection have in common. */
 export interface DeclaredReadModel {
@@ -64,8 +65,8 @@ export interface StoredReadModel {
   findRebuildError?(): Promise<RebuildState['error']>;
   /** Says why the rows of this version are not served yet. It is undefined if they are. */
   findUnfinished(): Promise<Gap | undefined>;
-  /** Counts the records of the log that the served rows have yet to take. */
-  countBehind(): Promise<number>;
+  /** Lists the records of the log that the served rows have yet to take. */
+  listUnread(): Promise<Unread[]>;
   listGenerations(countUpTo?: number): Promise<GenerationSummary[]>;
 }
 

@@ -49,6 +49,7 @@ export const viewSchema = z
     version: statusSchema.shape.version,
     group: z.string().meta({ description: 'Its consumer group, under whose name its records are parked.' }),
     behind: count.meta({ description: 'Records of the log that it has yet to read.' }),
+    behindSince: z.iso.datetime().optional().meta({ description: 'When the log got the oldest of those records.' }),
     condition: z
       .enum(conditions)
       .meta({ description: 'Whether its rows are whole and current, or else the gravest trouble.' }),
@@ -82,6 +83,7 @@ export const statusQuery = z.looseObject({
 });
 
 export const viewQuery = statusQuery.extend({
+  dated: z.string().optional().meta({ description: 'With `true`, the log is read for `behindSince`.' }),
   brief: z.string().optional().meta({ description: 'With `true`, no rows are counted, and `generations` is empty.' }),
 });
 

@@ -3,6 +3,7 @@ import type { RebuildState } from '../rebuild/state.ts';
 import { conditionOf } from './condition.ts';
 import type { Gap } from './gap.ts';
 import { findBuildGaps, gapsOfDropped } from './gaps.ts';
+import { findOldestUnread } from './positions.ts';
 import type { ReadModel, StoredReadModel } from './read-model.ts';
 import type { viewQuery, ViewStatus } from './schemas.ts';
 
@@ -10,17 +11,19 @@ import type { viewQuery, ViewStatus } from './schemas.ts';
 export async function describeStatus(
   model: ReadModel,
   stored: StoredReadModel,
-  { brief, countUpTo }: z.infer<typeof viewQuery>,
+  { brief, dated, countUpTo }: z.infer<typeof viewQuery>,
 ): Promise<ViewStatus> {
   const { service, declared, parking } = model;
-  const [rebuild, generations, behind, writerGaps, standing] = await Promise.all([
+  const [rebuild, generations, unread, writerGaps, standing] = await Promise.all([
     describeRebuild(stored),
     brief === 'true' ? [] : stored.listGenerations(countUpTo),
-    stored.countBehind(),
+    stored.listUnread(),
     findWriterGaps(model, stored),
     parking.lot.standing(parking.group),
   ]);
   const { records: parked, dropped } = standing;
+  const behind = unread.reduce((sum, { committed, next }) => sum + next - committed, 0);
+  const oldest = dated === 'true' ? await findOldestUnread(model.log, unread) : undefined;
   const gaps = [...writerGaps, ...gapsOfDropped(parking.group, dropped)];
   return {
     service,
@@ -28,6 +31,7 @@ export async function describeStatus(
     version: declared.version,
     group: parking.group,
     behind,
+    ...(oldest !== undefined && { behindSince: new Date(oldest).toISOString() }),
     condition: conditionOf({ isBuilt: stored.isReadable, gaps: writerGaps, parked, dropped: dropped.length, behind }),
     rebuild,
     generations,

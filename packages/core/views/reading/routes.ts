@@ -22,6 +22,9 @@ const subject = z
   .optional()
   .meta({ description: "A person's id. The personal fields of all other people then have their placeholders." });
 
+const KEY = 'row.key';
+const rowKey = z.string().min(1).optional().meta({ description: 'Lists only the row with this key.' });
+
 const READ_PROBLEMS = ['view-behind', 'view-rebuilding', 'view-unavailable'];
 
 /** Creates the route by which the role `operator` reads a view's rows. It exists even if the service declares none. */
@@ -50,17 +53,28 @@ function rowRoute(view: View, spec: RouteSpec, reader: ViewReader, keyParam: str
   });
 }
 
-/** @param personal is given to let a caller ask for the personal values of only one person, as an export does. */
+/** @param personal is given for the operators' route, which also finds a row by its key, and the values of only one person. */
 function listRoute(declared: View, spec: RouteSpec, reader: ViewReader, personal?: readonly PersonalField[]): Route {
   const view = withShownIndexes(declared, spec);
   const filters = filtersOf(view, view.by, spec);
   const order = view.indexes.sort.length + view.indexes.search.length > 0 ? 'by default in' : 'in';
   return defineRoute({
     ...describeRead(view, spec, `Rows of the view ${view.name}, ${order} the order of their keys.`),
-    query: z.strictObject({ ...filters, ...orderParameters(view), ...paging, ...(personal && { [SUBJECT]: subject }) }),
+    query: z.strictObject({
+      ...filters,
+      ...orderParameters(view),
+      ...paging,
+      ...(personal && { [SUBJECT]: subject, [KEY]: rowKey }),
+    }),
     responses: { 200: { description: 'One page.', schema: pageOf(shownSchema(spec, view.row.shape) ?? view.row) } },
     problems: ['cursor-invalid', ...READ_PROBLEMS],
-    async handle({ params, query: { after, cursor, limit, [SUBJECT]: person, ...fields }, caller, deadline, headers }) {
+    async handle({
+      params,
+      query: { after, cursor, limit, [SUBJECT]: person, [KEY]: key, ...fields },
+      caller,
+      deadline,
+      headers,
+    }) {
       const where = restrict({ ...params, ...valuesOf(filters, fields) }, spec, caller);
       const options = {
         ...toOrder(view, fields),
@@ -71,7 +85,12 @@ function listRoute(declared: View, spec: RouteSpec, reader: ViewReader, personal
         wait: readWaitOf(headers),
         maxBytes: PAGE_BYTES,
       };
-      const page = where ? await reader.list({ ...options, where }).catch(refuseQuery) : { items: [] };
+      const read = async (within: NonNullable<typeof where>) => {
+        if (!personal || typeof key !== 'string') return reader.list({ ...options, where: within }).catch(refuseQuery);
+        const row = await reader.get(key, { where: within, after, deadline, wait: options.wait });
+        return { items: row ? [row] : [] };
+      };
+      const page = where ? await read(where) : { items: [] };
       if (personal && typeof person === 'string')
         return { status: 200, body: { ...page, items: page.items.map((row) => withoutOthers(personal, row, person)) } };
       return {

@@ -1,8 +1,7 @@
-import { totalLag } from '@tradewind/log/total-lag.ts';
 import { codeOf } from '../code.ts';
 import { indexNamesOf } from '../indexes/indexes.ts';
 import type { Gap } from '../life-cycle/gap.ts';
-import { countBehind, readEnds } from '../life-cycle/positions.ts';
+import { countBehind, listUnread, readEnds, type Unread } from '../life-cycle/positions.ts';
 import { wouldLackEvents } from '../life-cycle/lost-events.ts';
 import type { FinishedBuild, GenerationSummary, StoredCode, StoredReadModel } from '../life-cycle/read-model.ts';
 import type { RunningView } from '../running-view.ts';
@@ -20,7 +19,7 @@ export async function loadView(running: RunningView): Promise<StoredReadModel> {
     isReadable: (live ?? standIn) !== undefined,
     rebuild: own.rebuild,
     findUnfinished: async () => (live === undefined ? describeUnbuilt(running, own, standIn?.version) : undefined),
-    countBehind: () => countLag(running, standIn?.live),
+    listUnread: () => readLag(running, standIn?.live),
     listGenerations: (countUpTo) => listGenerations(running, all, countUpTo),
   };
 }
@@ -82,9 +81,9 @@ function describeUnbuilt({ service, view }: RunningView, own: Generations, serve
 }
 
 /** A version that is not built has no consumer group yet, so the lag is that of the generation which is read in its place. */
-async function countLag({ view, log, store, parking }: RunningView, standIn: string | undefined): Promise<number> {
-  if (standIn === undefined) return totalLag(log, parking.group);
-  return countBehind(await store.positions(standIn), await readEnds(log, view.fold.topics));
+async function readLag({ view, log, store, parking }: RunningView, standIn: string | undefined): Promise<Unread[]> {
+  if (standIn === undefined) return log.lag(parking.group);
+  return listUnread(await store.positions(standIn), await readEnds(log, view.fold.topics));
 }
 
 async function listGenerations(

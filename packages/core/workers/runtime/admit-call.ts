@@ -1,4 +1,5 @@
 import { OutcomeError } from '@tradewind/tasks/command-handler.ts';
+import { FAILED_BEFORE } from '../../commands/dead-letters/failures.ts';
 import { mayCall, waitFor, type Turn } from '../../commands/runtime/backlog/turn.ts';
 import type { Receipt } from '../../commands/runtime/receipt.ts';
 import { pollByAge } from '../../commands/runtime/retry-by-age.ts';
@@ -38,7 +39,7 @@ export function admitCall(service: WorkerContext, call: Call, receipt: Receipt):
 }
 
 function checkBackoff(backoff: Backoff, now: number, { liftedAt }: Turn): void {
-  if (isHopeless(backoff, now)) throw new OutcomeError({ type: 'dead', reason: 'an earlier call has failed for good' });
+  if (isHopeless(backoff, now)) throw new OutcomeError({ type: 'dead', reason: FAILED_BEFORE });
   checkWaitIsOver(backoff, now, liftedAt);
 }
 

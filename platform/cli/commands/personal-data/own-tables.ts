@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
+import { partsIn } from '@tradewind/console/system-parts.ts';
 import { textsIn } from '@tradewind/core/privacy/mentions.ts';
 import type { TableSearch } from '@tradewind/core/tables/remnants-route.ts';
 import type { OperatorApi } from '../../api.ts';
 import { formatCount } from '../../number-format.ts';
 import { fetchRoutes } from '../../served-routes.ts';
-import { partsIn } from '../../system-names.ts';
 import type { Holding, Person } from './search.ts';
 import type { Unserved } from './unserved.ts';
 

@@ -1,9 +1,9 @@
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
 import { withQuery } from '@tradewind/chassis/http/query-string.ts';
+import { partsIn } from '@tradewind/console/system-parts.ts';
 import type { PortHolding } from '@tradewind/core/privacy/ports-route.ts';
 import type { OperatorApi } from '../../api.ts';
 import { fetchRoutes } from '../../served-routes.ts';
-import { partsIn } from '../../system-names.ts';
 import type { Person } from './search.ts';
 
 /** What an erasure has done in one port, which is named as `SERVICE.PORT`. */

@@ -1,4 +1,5 @@
 import { createProgress } from '@tradewind/client/progress.ts';
+import { partsIn } from '@tradewind/console/system-parts.ts';
 import { mentions } from '@tradewind/core/privacy/mentions.ts';
 import type { FoundPage } from '@tradewind/core/privacy/routes.ts';
 import type { FoundEvent } from '@tradewind/core/privacy/search.ts';
@@ -8,7 +9,6 @@ import { tenantField } from '@tradewind/messages/tenant.ts';
 import type { OperatorApi } from '../../api.ts';
 import { formatNumber } from '../../number-format.ts';
 import { fetchRoutes } from '../../served-routes.ts';
-import { partsIn } from '../../system-names.ts';
 import { UserError, type CommandContext } from '../../terminal.ts';
 
 /** What one service with personal data holds about a person. */

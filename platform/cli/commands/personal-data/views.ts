@@ -1,11 +1,11 @@
 import { errorMessage } from '@tradewind/chassis/error-message.ts';
+import { partsIn } from '@tradewind/console/system-parts.ts';
 import type { RowsWithCopies } from '@tradewind/core/views/copies-route.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { escapeControls } from '@tradewind/run/loader/escape-controls.ts';
 import type { OperatorApi } from '../../api.ts';
 import { formatCount } from '../../number-format.ts';
 import { fetchRoutes } from '../../served-routes.ts';
-import { partsIn } from '../../system-names.ts';
 import { inTurn, type Holding, type Person } from './search.ts';
 
 /** This many events of the largest size fit into a request's body. */

@@ -1,10 +1,10 @@
+import { partsIn } from '@tradewind/console/system-parts.ts';
 import { Argument } from 'commander';
 import type { OperatorApi } from '../../api.ts';
 import { suggest } from '../../completion/suggest.ts';
 import type { OwnProjection } from '../../extension.ts';
 import { formatCount } from '../../number-format.ts';
 import { fetchRoutes, unknownName } from '../../served-routes.ts';
-import { partsIn } from '../../system-names.ts';
 import { UserError, writeResult, type CommandContext } from '../../terminal.ts';
 
 /**

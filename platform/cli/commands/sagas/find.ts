@@ -1,17 +1,22 @@
+import { findIncidents } from '@tradewind/console/incidents/find.ts';
+import type { Incident } from '@tradewind/console/incidents/incident.ts';
+import { observeParts, readReadiness } from '@tradewind/console/incidents/observe.ts';
+import { findSagaCause, type SagaCause } from '@tradewind/console/incidents/saga-cause.ts';
+import { partsIn } from '@tradewind/console/system-parts.ts';
 import { fetchLastErrors, type LastError } from '@tradewind/core/sagas/inspection/last-errors.ts';
 import type { SagaStory, SagaSummary } from '@tradewind/core/sagas/inspection/schemas.ts';
 import { scopedId, scopedTarget, tenantOf, unscopedId } from '@tradewind/messages/tenant.ts';
 import { Option } from 'commander';
-import { Refused, type OperatorApi } from '../../api.ts';
+import { refusalFrom, Refused, toGet, type OperatorApi } from '../../api.ts';
 import { tenantOption } from '../../command-help.ts';
 import { suggest } from '../../completion/suggest.ts';
 import { hintAtForm, reasonIn, withHint } from '../../id-hints.ts';
 import { unknownName, type ServedRoute } from '../../served-routes.ts';
-import { partsIn } from '../../system-names.ts';
 import { UserError, type CommandContext } from '../../terminal.ts';
 
-/** A saga with the last errors of the commands that it waits for. */
-export type WithErrors<Saga extends SagaSummary> = Saga & { lastErrors?: LastError[] };
+/** A saga with the last errors of the commands that it waits for, and their first cause, which may lie at a child. */
+export type WithErrors<Saga extends SagaSummary> = Saga &
+  Pick<SagaCause, 'child'> & { lastErrors?: LastError[]; cause?: Incident };
 
 export const sagaOption = ({ system }: CommandContext) =>
   suggest(new Option('--saga <name>', 'only sagas with this name'), system.names.sagas);
@@ -39,16 +44,23 @@ export function kindsIn(routes: ServedRoute[], saga: string | undefined): string
  */
 export async function findStory(api: OperatorApi, kinds: string[], id: string): Promise<SagaStory> {
   const reasons = new Set<string>();
-  const asked = kinds.map((kind) =>
+  const ask = (kind: string, query: { optional?: string }) =>
     api
-      .request<SagaStory>({ method: 'GET', path: scopedTarget(id, (own) => `/sagas/${kind}/${own}`) })
+      .send({ method: 'GET', path: scopedTarget(id, (own) => `/sagas/${kind}/${own}`, query) })
+      .then((reply) => {
+        if (reply.status >= 400) throw refusalFrom(reply);
+        return reply.status === 204 ? [] : [reply.body as SagaStory];
+      })
       .catch(async (error: unknown) => {
         if (!(error instanceof Refused && error.status === 404)) throw await withHint(api, id, error);
         reasons.add(reasonIn(error));
         return [];
-      }),
-  );
-  const [story, ...others] = (await Promise.all(asked)).flat();
+      });
+  const askAll = async (query: { optional?: string }) =>
+    (await Promise.all(kinds.map((kind) => ask(kind, query)))).flat();
+  // A miss of one kind is no failed request while another has the saga. Only a refusal says why none has it.
+  const found = kinds.length > 1 ? await askAll({ optional: 'true' }) : [];
+  const [story, ...others] = found.length > 0 ? found : await askAll({});
   if (!story) {
     const why = [...reasons].sort().join('') || (await hintAtForm(api, id));
     throw new UserError(
@@ -60,12 +72,28 @@ export async function findStory(api: OperatorApi, kinds: string[], id: string): 
   throw new UserError(`several sagas have this id: say which with --saga ${names.join(' or ')}`);
 }
 
-/** Adds the last errors to a saga. A service that is down must not hold up the command, so it is asked only once. */
 export async function withLastErrors<Saga extends SagaSummary>(
   api: OperatorApi,
   saga: Saga,
 ): Promise<WithErrors<Saga>> {
-  api.stopRetrying();
-  const lastErrors = await fetchLastErrors(saga, (path) => api.request({ method: 'GET', path }));
+  const lastErrors = await fetchLastErrors(saga, toGet(api));
   return { ...saga, ...(lastErrors.length > 0 && { lastErrors }) };
+}
+
+/** Adds to a waiting saga its last errors, and the incident that is their first cause. */
+export async function withCause(
+  api: OperatorApi,
+  story: SagaStory,
+  routes: ServedRoute[],
+): Promise<WithErrors<SagaStory>> {
+  if (!story.waits) return story;
+  const get = toGet(api);
+  const { withWorkers, groups } = partsIn(routes);
+  const [readiness, observed] = await Promise.all([
+    api.send({ method: 'GET', path: '/health/ready' }).catch(() => undefined),
+    observeParts(get, { withWorkers, groups: groups.filter((group) => group === story.group) }),
+  ]);
+  const incidents = findIncidents({ ...(readiness && readReadiness(readiness.body)), ...observed }, Date.now());
+  const { incident: cause, lastErrors, child } = await findSagaCause(story, incidents, get);
+  return { ...story, ...(lastErrors.length > 0 && { lastErrors }), ...(cause && { cause }), ...(child && { child }) };
 }

@@ -1,3 +1,4 @@
+import { describeIncident } from '@tradewind/console/incidents/incident.ts';
 import type { ByHand } from '@tradewind/core/sagas/domain/events.ts';
 import { describeWait } from '@tradewind/core/sagas/inspection/describe-wait.ts';
 import type { InterventionResult, SagaList, SagaStory, SagaSummary } from '@tradewind/core/sagas/inspection/schemas.ts';
@@ -52,7 +53,7 @@ export function formatLists(lists: SagaList[], state: string, isFiltered: boolea
 }
 
 /** Formats a sentence such as `2 sagas of booking need an operator`, without its full stop. */
-export function formatNeed(name: string, count: number): string {
+function formatNeed(name: string, count: number): string {
   return count === 1
     ? `1 saga of ${name} needs an operator`
     : `${formatNumber(count)} sagas of ${name} need an operator`;
@@ -68,12 +69,7 @@ function toCountRow({ name, counts, complete, ended }: SagaList): string[] {
   return [name, ...cells];
 }
 
-export function formatWhy({
-  failure,
-  lastErrors: [last] = [],
-  reason,
-  detail,
-}: WithErrors<SagaSummary>): string | undefined {
+function formatWhy({ failure, lastErrors: [last] = [], reason, detail }: WithErrors<SagaSummary>): string | undefined {
   if (failure) return `${failure.step}: ${failure.detail}`;
   if (last) return `${last.step}: ${last.error.replace(/\n.*/s, '')}`;
   return detail === undefined ? reason : `${reason}: ${detail}`;
@@ -140,12 +136,22 @@ export function formatStory(story: WithErrors<SagaStory>): string {
   ].join('\n\n');
 }
 
-function troubleOf({ id, needsOperator, lastErrors }: WithErrors<SagaStory>): Record<string, string | undefined> {
-  const options = `${id} --step ${needsOperator?.step} --reason TEXT`;
+function troubleOf(story: WithErrors<SagaStory>): Record<string, string | undefined> {
+  const { lastErrors, cause, child } = story;
   return {
+    cause: cause && describeIncident({ ...cause, error: undefined, holdsUp: [] }),
+    'stuck at': child && `its child ${child.name} ${child.id}`,
     'last error': lastErrors?.map(({ step, error, at }) => `${step} at ${at}: ${error}`).join('; '),
-    needs: needsOperator && `an operator: correct the cause, or run \`tradewind sagas skip ${options}\``,
+    needs: cause ? undefined : describeNeed(story),
   };
+}
+
+/** A skip cannot be taken back, so it is named only after the harmless cure. */
+function describeNeed({ id, needsOperator, lastErrors = [] }: WithErrors<SagaStory>): string | undefined {
+  if (lastErrors.some(({ isDead }) => isDead))
+    return 'an operator: its command is a dead letter. Correct the cause, and redrive it: `tradewind dead-letters list`';
+  const options = `${id} --step ${needsOperator?.step} --reason TEXT`;
+  return needsOperator && `an operator: correct the cause, or run \`tradewind sagas skip ${options}\``;
 }
 
 /**

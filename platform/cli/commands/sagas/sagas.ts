@@ -18,11 +18,11 @@ import { withApi, type OperatorApi } from '../../api.ts';
 import { colourStates } from '../../colour-states.ts';
 import { addCommand, addCommandGroup } from '../../command-help.ts';
 import type { ExtensionDefinition, OwnSagas } from '../../extension.ts';
-import { fetchRoutes } from '../../served-routes.ts';
+import { fetchRoutes, type ServedRoute } from '../../served-routes.ts';
 import { UserError, writeResult, type CommandContext } from '../../terminal.ts';
 import { wholeNumberParser } from '../../whole-number.ts';
 import { addFilterOptions, filterIn } from './filter-options.ts';
-import { findStory, kindsIn, sagaOption, sagaTenantOption, scopeId, withLastErrors } from './find.ts';
+import { findStory, kindsIn, sagaOption, sagaTenantOption, scopeId, withCause, withLastErrors } from './find.ts';
 import { formatInterventions, formatLists, formatStory } from './format.ts';
 import { answer, skip } from './mend.ts';
 
@@ -39,6 +39,7 @@ interface Options extends SagaFilter {
   limit?: number;
   cursor?: string;
   needsOperator?: true;
+  newest?: true;
   all?: true;
   dryRun?: true;
   json?: true;
@@ -71,6 +72,7 @@ function list(parent: Command, context: CommandContext, own: OwnSagas | undefine
       'sagas list',
       `sagas list --saga ${name} --state all --limit 500`,
       'sagas list --needs-operator',
+      'sagas list --state all --newest',
       'sagas list --older-than 15m',
       'sagas list --state cancelled --reason timed-out --newer-than 1d',
       "sagas list --state compensation-failed --json | jq -r '.[].sagas[].id'",
@@ -92,15 +94,21 @@ function list(parent: Command, context: CommandContext, own: OwnSagas | undefine
       ),
     )
     .addOption(new Option('--needs-operator', 'only sagas that need an operator'))
+    .addOption(new Option('--newest', 'begin with the newest sagas'))
     .addOption(new Option('--cursor <cursor>', 'go on after an earlier page of one kind of saga'))
     .action((options: Options) =>
       withApi(command, context, async (api) => {
         const { state = 'open', limit = DEFAULT_LIMIT, cursor, json } = options;
         const filter = { ...filterIn(options), ...(options.needsOperator && { needsOperator: 'true' }) };
-        const kinds = await chooseKinds(api, options, own);
+        const kinds = chooseKinds(await fetchRoutes(api), options, own);
         if (!Array.isArray(kinds)) return kinds.list(api, context, options);
         if (cursor !== undefined && kinds.length > 1) throw new UserError('--cursor needs --saga');
-        const query = { state, ...filter, ...(cursor !== undefined && { cursor }) };
+        const query = {
+          state,
+          ...filter,
+          ...(options.newest && { order: 'newest' }),
+          ...(cursor !== undefined && { cursor }),
+        };
         const shown = createProgress(context.screen, { keepsLast: false });
         const lists = await Promise.all(kinds.map((kind) => fetchList(api, kind, query, { limit, shown }))).finally(
           shown.end,
@@ -132,9 +140,10 @@ function show(parent: Command, context: CommandContext, own: OwnSagas | undefine
     .action((given: string, options: Options, command: Command) =>
       withApi(command, context, async (api) => {
         const id = scopeId(given, options);
-        const kinds = await chooseKinds(api, options, own);
+        const routes = await fetchRoutes(api);
+        const kinds = chooseKinds(routes, options, own);
         if (!Array.isArray(kinds)) return kinds.show(api, context, { id, ...options });
-        const story = await withLastErrors(api, await findStory(api, kinds, id));
+        const story = await withCause(api, await findStory(api, kinds, id), routes);
         writeResult(context, options.json, story, () => colourStates(context, formatStory(story)));
       }),
     );
@@ -152,7 +161,7 @@ function resume(parent: Command, context: CommandContext, own: OwnSagas | undefi
     if (id === undefined || options.dryRun || options.all || Object.keys(filterIn(options)).length > 0)
       return intervene('resume', { id, ...options }, command, context);
     return withApi(command, context, async (api) => {
-      const kinds = await chooseKinds(api, options, own);
+      const kinds = chooseKinds(await fetchRoutes(api), options, own);
       if (!Array.isArray(kinds)) return kinds.resume(api, context, { id, ...options });
       const { name } = await findStory(api, kinds, id);
       await api.request({ method: 'POST', path: scopedTarget(id, (own) => `/sagas/${name}/${own}/resume`) });
@@ -223,14 +232,9 @@ async function intervene(
 /**
  * Returns the names of the sagas that a command applies to, or the user's handlers if they take over the command.
  */
-async function chooseKinds(
-  api: OperatorApi,
-  options: Options,
-  own: OwnSagas | undefined,
-): Promise<string[] | OwnSagas> {
-  const routes = await fetchRoutes(api);
-  const { saga, state, limit, cursor, needsOperator } = options;
-  const isPlain = [saga, state, limit, cursor, needsOperator, ...Object.values(filterIn(options))].every(
+function chooseKinds(routes: ServedRoute[], options: Options, own: OwnSagas | undefined): string[] | OwnSagas {
+  const { saga, state, limit, cursor, needsOperator, newest } = options;
+  const isPlain = [saga, state, limit, cursor, needsOperator, newest, ...Object.values(filterIn(options))].every(
     (given) => given === undefined,
   );
   if (own && isPlain && routes.some(({ path }) => path === own.route)) return own;

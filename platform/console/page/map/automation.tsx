@@ -23,7 +23,11 @@ export function Automation({ service }: { service?: string }) {
           key: `${part.service} ${part.kind} ${part.name}`,
           cells: [
             <ServiceLink name={part.service} />,
-            `${part.kind} ${part.name}`,
+            part.kind === 'schedule' ? (
+              <a href={href(['_schedules'])}>schedule {part.name}</a>
+            ) : (
+              `reaction ${part.name}`
+            ),
             <span class="prose">{part.kind === 'schedule' ? describeTicks(part) : `on ${part.on}`}</span>,
             part.kind === 'schedule' ? <NextTicks of={part} times={ticks[`${part.service}.${part.name}`]} /> : '',
             describeEffect(part),

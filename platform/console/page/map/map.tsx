@@ -148,14 +148,14 @@ interface CardProps {
 }
 
 function ServiceCard({ service, traffic, choose }: CardProps) {
-  const { system, status } = usePlatform();
+  const { system, status, incidents } = usePlatform();
   const { name } = service;
   const parts = listedParts(service.parts, system.services);
   const shown = parts.length > SHOWN_PARTS ? parts.slice(0, SHOWN_PARTS - 1) : parts;
-  const trouble = troubleOf(service, status);
+  const trouble = troubleOf(name, incidents);
   return (
     <a
-      class="node"
+      class={trouble ? 'node troubled' : 'node'}
       style={hueOf(system, name)}
       href={href(['map', name])}
       onPointerEnter={() => choose(name)}

@@ -1,6 +1,6 @@
-import type { Link, ServiceOutline } from '@tradewind/core/parts/outline-types.ts';
+import type { Link } from '@tradewind/core/parts/outline-types.ts';
+import { INCIDENT_TITLES, type Incident } from '../../incidents/incident.ts';
 import type { PlatformStatus, Traffic } from '../../status.ts';
-import { formatCount } from '../format.ts';
 
 /** Returns a link's messages per second; undefined if its traffic does not show in the log. */
 export function rateOf({ countedBy }: Link, traffic: Traffic | undefined): number | undefined {
@@ -16,18 +16,9 @@ export function waitingOf({ queues }: Pick<Link, 'queues'>, status: PlatformStat
     .reduce((sum, { ready, unsettled, retrying }) => sum + (ready ?? 0) + (unsettled ?? 0) + (retrying ?? 0), 0);
 }
 
-/** Describes a service's dead letters, parked records and overdue calls; empty if it has none. */
-export function troubleOf({ queues, groups }: ServiceOutline, status: PlatformStatus | undefined): string {
-  if (!status) return '';
-  const counts = {
-    dead: status.queues.reduce((sum, { queue, dead }) => sum + (queues.includes(queue) ? (dead ?? 0) : 0), 0),
-    overdue: status.overdue.reduce((sum, { worker, calls }) => sum + (queues.includes(worker) ? calls : 0), 0),
-    parked: status.groups.reduce(
-      (sum, { group, parked = 0 }) => sum + (groups.some(({ name }) => name === group) ? parked : 0),
-      0,
-    ),
-  };
-  return Object.entries(counts)
-    .flatMap(([what, n]) => (n > 0 ? [`${formatCount(n)} ${what}`] : []))
-    .join(', ');
+/** Names the first incident of a service, and counts the others; empty if it has none. */
+export function troubleOf(service: string, incidents: Incident[] = []): string {
+  const [first, ...others] = incidents.filter(({ services }) => services.includes(service));
+  if (!first) return '';
+  return INCIDENT_TITLES[first.kind] + (others.length > 0 ? ` +${others.length}` : '');
 }

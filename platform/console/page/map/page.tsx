@@ -2,10 +2,10 @@ import type { Link, ServiceOutline } from '@tradewind/core/parts/outline-types.t
 import type { PageProps } from '../extension.d.ts';
 import { describeAttribution } from '@tradewind/messages/principal.ts';
 import type { SeenEvent, Traffic } from '../../status.ts';
-import { href } from '../address.ts';
-import { AGGREGATES_PATH } from '../aggregates.tsx';
+import { AGGREGATES_PATH, href } from '../address.ts';
 import { ask } from '../api.ts';
 import { formatCount, formatRate, formatTime } from '../format.ts';
+import { Incidents } from '../incidents.tsx';
 import { Chart } from '../parts/chart.tsx';
 import { Facts, Failure, IdLink, Panel, ServiceLink, Unknown } from '../parts/layout.tsx';
 import { Table } from '../parts/table.tsx';
@@ -14,11 +14,11 @@ import { usePolled } from '../poll.ts';
 import { isForOperators } from '../routes/operations.ts';
 import { Automation } from './automation.tsx';
 import { MapLegend, SystemMap } from './map.tsx';
-import { rateOf, troubleOf, waitingOf } from './measures.ts';
+import { rateOf, waitingOf } from './measures.ts';
 
 const LATEST = 6;
 
-/** The map page, which shows the whole system or one service. */
+/** The first page, which shows what is wrong, and the map of the whole system or one service. */
 export function MapPage({ rest: [name] }: PageProps) {
   const { system } = usePlatform();
   const { value: traffic, error } = usePolled(() => ask<Traffic>('traffic'), 1_500);
@@ -26,6 +26,7 @@ export function MapPage({ rest: [name] }: PageProps) {
   if (name !== undefined && !service) return <Unknown what="service" name={name} />;
   return (
     <>
+      <Incidents service={name} />
       {service ? <Service service={service} traffic={traffic} /> : <Overview traffic={traffic} />}
       <Failure error={error && `The log cannot be read, so the rates are missing or old. ${error}`} />
     </>
@@ -69,17 +70,15 @@ function describeCounts([what, states]: [string, Record<string, number> | null])
 }
 
 function Service({ service, traffic }: { service: ServiceOutline; traffic: Traffic | undefined }) {
-  const { system, status } = usePlatform();
+  const { system } = usePlatform();
   const { name, parts, commands, events, topic } = service;
   const routes = system.routes.filter((route) => route.service === name && !isForOperators(route.path));
   const measured = traffic?.services.find((each) => each.name === name);
-  const trouble = troubleOf(service, status);
   return (
     <>
       <Panel title={name} aside={topic && `topic ${topic}`}>
         <Facts
           facts={{
-            'for an operator': trouble && <span class="bad">{trouble}</span>,
             parts: chips(parts.map((part) => <PartLink key={`${part.kind} ${part.name}`} service={name} {...part} />)),
             commands: chips(commands.map((each) => <code key={each.name}>{each.name}</code>)),
             events: chips(events.map((each) => <code key={each.name}>{each.name}</code>)),
@@ -107,6 +106,8 @@ function chips(items: preact.JSX.Element[]) {
 function PartLink({ service, kind, name }: { service: string; kind: string; name: string }) {
   const text = `${kind} ${name}`;
   if (kind === 'saga') return <a href={href(['sagas', name])}>{text}</a>;
+  if (kind === 'schedule') return <a href={href(['_schedules'])}>{text}</a>;
+  if (kind === 'worker') return <a href={href(['_workers'])}>{text}</a>;
   if (kind === 'aggregate') return <a href={href([AGGREGATES_PATH, `${service}.${name}`])}>{text}</a>;
   return ['view', 'projection'].includes(kind) ? (
     <a href={href(['views', `${service}.${name}`])}>{text}</a>

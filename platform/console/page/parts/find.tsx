@@ -20,7 +20,7 @@ export function Lookup({ label, at }: LookupProps) {
  * Filter fields whose values are stored in the URL. The inputs are not recreated when the URL changes, and so keep the
  * focus.
  */
-export function Filter({ values, at, onType }: FilterProps) {
+export function Filter({ values, at, onType, labels = {} }: FilterProps & { labels?: Record<string, string> }) {
   const form = useRef<HTMLFormElement>(null);
   const inputs = () => [...(form.current?.querySelectorAll('input') ?? [])];
   const names = Object.keys(values);
@@ -36,7 +36,7 @@ export function Filter({ values, at, onType }: FilterProps) {
   return (
     <form ref={form} class="inline" onSubmit={go} onInput={() => onType?.(typed())}>
       {names.map((name) => (
-        <input key={name} aria-label={name} placeholder={name} />
+        <input key={name} aria-label={labels[name] ?? name} placeholder={labels[name] ?? name} />
       ))}
       <button>Filter</button>
     </form>

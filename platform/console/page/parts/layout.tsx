@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import { useId } from 'preact/hooks';
 import type { PanelProps, TabsProps, Tone } from '../extension.d.ts';
-import { href } from '../address.ts';
+import { href, SEARCH_PATH } from '../address.ts';
 import { formatCount } from '../format.ts';
 import { hueOf, usePlatform } from '../platform.ts';
 
@@ -50,7 +50,7 @@ export function Empty({ children }: { children: ComponentChildren }) {
 export function Unknown({ what, name }: { what: string; name: string | undefined }) {
   return (
     <Empty>
-      There is no {what} <strong>{name}</strong> here. <a href={href([])}>Go to the map</a>
+      There is no {what} <strong>{name}</strong> here. <a href={href([])}>Go to the overview</a>
     </Empty>
   );
 }
@@ -85,11 +85,11 @@ export function ServiceLink({ name }: { name: string }) {
   );
 }
 
-/** A correlation id, shown as a link to everything that is known about it. */
-export function IdLink({ id }: { id: string }) {
+/** An id, shown as a link to everything that has it. */
+export function IdLink({ id, text = id }: { id: string; text?: string }) {
   return (
-    <a class="id" href={href(['traces', id])} title={id}>
-      {id}
+    <a class="id" href={href([SEARCH_PATH, id])} title={id}>
+      {text}
     </a>
   );
 }

@@ -2,7 +2,9 @@ import { useRef } from 'preact/hooks';
 import type { PagerProps, TableProps } from '../extension.d.ts';
 import { Empty } from './layout.tsx';
 
-export function Table({ label, columns, rows, empty }: TableProps) {
+/** @param props with `hasFailed`, the page shows an error in place of the rows that are missing. */
+export function Table({ label, columns, rows, empty, hasFailed }: TableProps & { hasFailed?: boolean }) {
+  if (!rows && hasFailed) return null;
   if (!rows?.length) return <Empty>{rows ? empty : 'No answer yet.'}</Empty>;
   const classOf = (at: number) => (typeof columns[at] === 'string' ? undefined : 'number');
   return (

@@ -50,7 +50,10 @@ function Queues({ query }: Pick<PageProps, 'query'>) {
   const [told, tell] = useState('');
   const [typed, setTyped] = useState(search);
   const { current: deaths } = useRef(new Deaths());
-  const queues = status?.queues.filter(({ dead }) => dead !== 0);
+  // The queue that the address names comes first.
+  const queues = status?.queues
+    .filter(({ dead }) => dead !== 0)
+    .sort((one, other) => Number(other.queue === paged) - Number(one.queue === paged));
   return (
     <>
       <p class="lead" role="status">
@@ -143,7 +146,9 @@ function Queue({ queue, dead, search, isNarrowed, deaths, cursor, tell }: QueueP
             isSettled={reportOf(letter).superseded !== undefined}
           >
             <WaitingSaga {...reportOf(letter)} />
-            <Action run={() => redrive(id)}>Redrive</Action>
+            <Action primary={!describeReport(reportOf(letter))} run={() => redrive(id)}>
+              Redrive
+            </Action>
             {canArchive && <Action run={() => archive([id])}>Archive…</Action>}
           </StuckMessage>
         ))}

@@ -1,35 +1,15 @@
 import { shortenQueueName } from '../../queue-name.ts';
 import { href } from '../address.ts';
-import { formatCount, formatDuration } from '../format.ts';
-import { Badge, Panel, ServiceLink } from '../parts/layout.tsx';
+import { formatCount } from '../format.ts';
+import { Panel, ServiceLink } from '../parts/layout.tsx';
 import { Table } from '../parts/table.tsx';
 import { usePlatform } from '../platform.ts';
-import { SagaLinks } from '../sagas/links.tsx';
-import { Workers } from './workers.tsx';
 
-/** The page with the workers that hang, the depth of each queue, the state of each worker, the lag of each consumer group, and the rows in each outbox. */
+/** The page with the depth of each queue, the lag of each consumer group, and the rows in each outbox. */
 export function QueuesPage() {
   const { status } = usePlatform();
   return (
     <>
-      {status && status.overdue.length > 0 && (
-        <Panel title="Workers that hang" aside="Calls that should have returned. Their compensations wait.">
-          <Table
-            label="Workers that hang"
-            columns={['worker', { number: 'overdue calls' }, 'the oldest runs for', 'its saga']}
-            rows={status.overdue.map(({ worker, calls, since, oldest }) => ({
-              key: worker,
-              cells: [
-                worker,
-                <Badge tone="bad">{formatCount(calls)}</Badge>,
-                formatDuration(status.at - since),
-                <SagaLinks ids={[oldest]} />,
-              ],
-            }))}
-            empty="No call is overdue."
-          />
-        </Panel>
-      )}
       <Panel title="Work queues" aside="Commands on their way to a service">
         <Table
           label="Work queues"
@@ -45,7 +25,6 @@ export function QueuesPage() {
           empty="No service handles commands."
         />
       </Panel>
-      <Workers />
       <div class="columns">
         <Panel title="Consumer groups" aside="Readers of the log">
           <Table

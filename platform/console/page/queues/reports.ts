@@ -1,12 +1,11 @@
 import { mapInBatches } from '@tradewind/chassis/map-in-batches.ts';
 import { reportPath } from '@tradewind/core/commands/dead-letters/describe.ts';
 import type { CommandReport } from '@tradewind/core/commands/report.ts';
-import type { SagaStory } from '@tradewind/core/sagas/inspection/schemas.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { call } from '../api.ts';
 import { usePlatform } from '../platform.ts';
 import { usePolled } from '../poll.ts';
-import { sagaPath } from '../sagas/one-saga.tsx';
+import { findSaga } from '../search/find.ts';
 
 const REPORTS_AT_ONCE = 5;
 
@@ -32,7 +31,7 @@ export function useReports(queue: string, letters: Letter[]): (letter: Letter) =
 /** Asks the sagas which of them waits for a command. Its receiver knows that only if both run in one process. */
 async function findWaiting(sagas: string[], { id, correlationid }: Envelope): Promise<CommandReport['saga']> {
   for (const name of sagas) {
-    const story = await call<SagaStory>('GET', sagaPath(name, correlationid)).catch(() => undefined);
+    const story = await findSaga(name, correlationid).catch(() => undefined);
     if (story?.waits?.some(({ command }) => command?.id === id)) return { name, id: correlationid, hasEnded: false };
   }
   return undefined;

@@ -17,12 +17,14 @@ interface Props {
   note?: string | undefined;
   /** Whether nobody needs to act, so that the reason is not shown as an alarm. */
   isSettled?: boolean;
+  /** What follows the message, such as the later records of its key. */
+  more?: ComponentChildren;
   /** The buttons that act on the message. */
   children?: ComponentChildren;
 }
 
 /** Shows a parked record or a dead letter. */
-export function StuckMessage({ envelope, orderKey, reason, attempts, at, note, isSettled, children }: Props) {
+export function StuckMessage({ envelope, orderKey, reason, attempts, at, note, isSettled, more, children }: Props) {
   const { system } = usePlatform();
   const { type, correlationid } = envelope ?? {};
   const [firstLine, ...stack] = reason.split('\n');
@@ -44,6 +46,7 @@ export function StuckMessage({ envelope, orderKey, reason, attempts, at, note, i
           <Json value={envelope} />
           {stack.length > 0 && <pre tabIndex={0}>{reason}</pre>}
         </details>
+        {more}
       </div>
       <div class="actions">{children}</div>
     </li>

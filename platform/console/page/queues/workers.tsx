@@ -1,90 +1,132 @@
-import type { Outline } from '@tradewind/core/parts/outline-types.ts';
-import { describeHeld } from '@tradewind/core/sagas/inspection/held-workers.ts';
+import { isFailing } from '@tradewind/core/workers/failing.ts';
 import type { WorkerReport } from '@tradewind/core/workers/runtime/schemas.ts';
 import { describeWaits } from '@tradewind/core/workers/waits.ts';
 import { describePrincipal } from '@tradewind/messages/principal.ts';
+import type { PlatformStatus } from '../../status.ts';
+import { partsIn } from '../../system-parts.ts';
 import { href } from '../address.ts';
 import { call, messageOf } from '../api.ts';
+import type { PageProps } from '../extension.d.ts';
 import { formatCount, formatDuration, formatTime } from '../format.ts';
-import { Action } from '../parts/action.tsx';
-import { Badge, Failure, Panel } from '../parts/layout.tsx';
+import { Action, askReason } from '../parts/action.tsx';
+import { Badge, Failure, IdLink, Panel } from '../parts/layout.tsx';
 import { Table } from '../parts/table.tsx';
 import { usePlatform } from '../platform.ts';
 import { usePolled } from '../poll.ts';
 
-const LIST_PATH = /^\/worker-states\/[^/{]+$/;
-const TONES = { running: 'good', probing: 'bad', held: 'busy', paused: 'busy' } as const;
+const STATES = {
+  running: { tone: 'good', title: 'running' },
+  failing: { tone: 'bad', title: 'failing' },
+  hanging: { tone: 'bad', title: 'hangs' },
+  probing: { tone: 'bad', title: 'provider down' },
+  held: { tone: 'busy', title: 'provider busy' },
+  paused: { tone: 'busy', title: 'paused' },
+} as const;
 
-function pathsOf(system: Outline | undefined): string[] {
-  return system?.routes.flatMap(({ path }) => (LIST_PATH.test(path) ? path : [])) ?? [];
-}
+type Worker = WorkerReport & { path: string };
 
-/** Polls the workers of all services of a system. Those of a service that does not answer are left out. */
-export function useWorkers(system: Outline | undefined) {
-  const paths = pathsOf(system);
+/** Lists the workers of all services, or the one of the address, and lets an operator pause or resume each. */
+export function WorkersPage({ rest: [chosen] }: PageProps) {
+  const { system, status } = usePlatform();
+  const paths = partsIn(system.routes).withWorkers.map((service) => `/worker-states/${service}`);
   const { value, refresh } = usePolled(() => Promise.allSettled(paths.map(readWorkers)), 2_000, paths.join());
   const failure = value?.find((each) => each.status === 'rejected');
-  return { workers: value?.flatMap((each) => (each.status === 'fulfilled' ? each.value : [])), failure, refresh };
-}
-
-/** Says why these workers are held, which keeps sagas waiting. */
-export function HeldWorkers({ held }: { held: (WorkerReport | undefined)[] }) {
+  const overdue = status?.overdue.filter(({ worker }) => chosen === undefined || worker === chosen) ?? [];
+  const stateOf = (report: Worker): keyof typeof STATES => {
+    if (report.status !== 'paused' && overdue.some(({ worker }) => worker === report.worker)) return 'hanging';
+    return isFailing(report, Date.now()) ? 'failing' : report.status;
+  };
+  const workers = value
+    ?.flatMap((each) => (each.status === 'fulfilled' ? each.value : []))
+    .filter(({ worker }) => chosen === undefined || worker === chosen)
+    .sort((one, other) => Number(stateOf(one) === 'running') - Number(stateOf(other) === 'running'));
   return (
     <>
-      {[...new Set(held)].map(
-        (each) =>
-          each && (
-            <p key={each.worker} class="failure">
-              {describeHeld(each, formatDuration(Math.max(0, Date.now() - Date.parse(each.since ?? ''))))}. Its commands
-              wait. <a href={href(['queues'])}>Show the workers</a>
-            </p>
-          ),
-      )}
+      <Panel
+        title={chosen ?? 'All workers'}
+        aside={
+          chosen ? (
+            <a href={href(['_workers'])}>All workers</a>
+          ) : (
+            'A command that cannot run now leaves its queue, and waits here'
+          )
+        }
+      >
+        <Failure error={failure && messageOf(failure.reason)} />
+        <Table
+          label="Workers"
+          columns={['worker', 'state', 'action', 'commands wait', 'longest', 'why']}
+          rows={workers?.map((report) => {
+            const { worker, isAggregate, waiting } = report;
+            const { tone, title } = STATES[stateOf(report)];
+            return {
+              key: worker,
+              cells: [
+                worker,
+                <Badge tone={tone}>{title}</Badge>,
+                !isAggregate && <PauseButton report={report} onChange={refresh} />,
+                waiting && describeWaits(waiting.for, formatCount),
+                waiting && formatDuration(Math.max(0, Date.now() - Date.parse(waiting.since))),
+                <Why report={report} />,
+              ],
+            };
+          })}
+          empty="There is none."
+        />
+      </Panel>
+      <Hanging overdue={overdue} />
     </>
   );
 }
 
-/** Lists the workers of all services with their states, and lets an operator pause or resume each. */
-export function Workers() {
-  const { system } = usePlatform();
-  const { workers, failure, refresh } = useWorkers(system);
-  if (!failure && !workers?.length) return null;
+function Hanging({ overdue }: Pick<PlatformStatus, 'overdue'>) {
+  if (overdue.length === 0) return null;
   return (
-    <Panel title="Workers" aside="A command that cannot run now leaves its queue, and waits here">
-      <Failure error={failure && messageOf(failure.reason)} />
+    <Panel title="Workers that hang" aside="Calls that should have returned. Their compensations wait.">
       <Table
-        label="Workers"
-        columns={['worker', 'state', 'action', 'since', 'commands wait', 'longest', 'why']}
-        rows={workers?.map(({ path, worker, isAggregate, status, since, by, reason, waiting, lastError }) => {
-          const verb = status === 'paused' ? 'resume' : 'pause';
-          return {
-            key: worker,
-            cells: [
-              worker,
-              <Badge tone={TONES[status]}>{status}</Badge>,
-              !isAggregate && (
-                <Action
-                  label={`${verb} ${worker}`}
-                  confirm={verb === 'pause' ? `Pause ${worker} in all processes, until it is resumed?` : undefined}
-                  run={() => call('POST', `${path}/${verb}`, { body: { worker } }).then(refresh)}
-                >
-                  {verb === 'pause' ? 'Pause' : 'Resume'}
-                </Action>
-              ),
-              since && <time dateTime={since}>{formatTime(since)}</time>,
-              waiting && describeWaits(waiting.for, formatCount),
-              waiting && formatDuration(Math.max(0, Date.now() - Date.parse(waiting.since))),
-              (by ? [`by ${describePrincipal(by)}`, reason] : [lastError]).filter(Boolean).join(': '),
-            ],
-          };
-        })}
-        empty="No service answers."
+        label="Workers that hang"
+        columns={['worker', { number: 'overdue calls' }, 'the oldest runs for', 'its saga']}
+        rows={overdue.map(({ worker, calls, since, oldest }) => ({
+          key: worker,
+          cells: [worker, formatCount(calls), formatDuration(Date.now() - since), <IdLink id={oldest} />],
+        }))}
+        empty="No call is overdue."
       />
     </Panel>
   );
 }
 
-async function readWorkers(path: string) {
+function PauseButton({ report: { path, worker, status }, onChange }: { report: Worker; onChange(): void }) {
+  const resume = () => call('POST', `${path}/resume`, { body: { worker } }).then(onChange);
+  const pause = async () => {
+    const reason = askReason(`This pauses ${worker} in all processes, until it is resumed. Why do you pause it?`);
+    if (reason !== undefined) await call('POST', `${path}/pause`, { body: { worker, reason } }).then(onChange);
+  };
+  const isPaused = status === 'paused';
+  return (
+    <Action primary={isPaused} label={`${isPaused ? 'resume' : 'pause'} ${worker}`} run={isPaused ? resume : pause}>
+      {isPaused ? 'Resume' : 'Pause…'}
+    </Action>
+  );
+}
+
+function Why({ report: { since, until, by, reason, lastError } }: { report: Worker }) {
+  return (
+    <span class="prose">
+      {since && (
+        <div>
+          Since {formatTime(since)}
+          {until && `, until ${formatTime(until)}`}
+          {by && `, by ${describePrincipal(by)}`}
+          {reason && `: ${reason}`}
+        </div>
+      )}
+      {lastError && <div class="bad">Last error: {lastError}</div>}
+    </span>
+  );
+}
+
+async function readWorkers(path: string): Promise<Worker[]> {
   const { workers } = await call<{ workers: WorkerReport[] }>('GET', path);
   return workers.map((each) => ({ ...each, path }));
 }

@@ -18,7 +18,7 @@ export interface Operation {
 
 /** Whether a route is an administration route that the runtime adds, such as those for sagas and parked records. */
 export function isForOperators(path: string): boolean {
-  return /^\/(sagas$|(sagas|views|parked|dead-letters|worker-states|log|personal-data)\/|aggregates\/[^/.]+\.)/.test(
+  return /^\/(sagas$|(sagas|views|parked|dead-letters|worker-states|schedule-states|log|personal-data)\/|aggregates\/[^/.]+\.)/.test(
     path,
   );
 }

@@ -130,11 +130,11 @@ function describeStep({ kind, message, done, rejected, timeoutMs }: StepOutline)
   const time = timeoutMs === undefined ? '' : formatDuration(timeoutMs);
   const facts = {
     'waits for': kind === 'time' ? time : kind === 'event' && message?.name,
-    done: done.join(', '),
-    rejected: rejected.join(', '),
-    timeout: kind === 'time' ? '' : time,
+    'goes on with': done.join(', '),
+    'stops with': rejected.join(', '),
+    'times out after': kind === 'time' ? '' : time,
   };
-  return Object.entries(facts).flatMap(([term, value]) => (value ? [`${term}: ${value}`] : []));
+  return Object.entries(facts).flatMap(([term, value]) => (value ? [`${term} ${value}`] : []));
 }
 
 function End({ title, events, mark }: { title: string; events: string[]; mark?: Mark | undefined }) {

@@ -1,8 +1,8 @@
 import { href } from '../address.ts';
-import { ApiProblem, call } from '../api.ts';
+import { ApiProblem } from '../api.ts';
 import { usePlatform } from '../platform.ts';
 import { usePolled } from '../poll.ts';
-import { sagaPath } from './one-saga.tsx';
+import { findSaga } from '../search/find.ts';
 
 /** The most saga ids that are looked up, since a batch of messages may belong to many sagas. */
 const MAX_IDS = 5;
@@ -12,8 +12,8 @@ export function SagaLinks({ ids }: { ids: string[] }) {
   const { system, ownPages } = usePlatform();
   const candidates = ids.slice(0, MAX_IDS).flatMap((id) => system.sagas.map(({ name }) => ({ name, id })));
   const find = (candidate: { name: string; id: string }) =>
-    call('GET', sagaPath(candidate.name, candidate.id)).then(
-      () => [candidate],
+    findSaga(candidate.name, candidate.id).then(
+      (story) => (story ? [candidate] : []),
       (error: unknown) => (error instanceof ApiProblem && error.status < 500 ? [] : Promise.reject(error)),
     );
   const { value: found = [] } = usePolled(

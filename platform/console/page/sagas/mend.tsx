@@ -17,15 +17,14 @@ interface Props {
   story: SagaStory;
   /** Returns the path of one of the saga's routes. */
   pathOf(tail: string): string;
-  /** Whether the form is shown at once, since the saga is in trouble. */
+  /** Whether the saga is in trouble, so that the harmless cure must be named. */
   isUrgent: boolean;
   onChange(): void;
 }
 
-/** The panel in which an operator skips a step that the saga is at, or gives it its answer. */
+/** The panel in which an operator skips a step, or gives it its answer. That cannot be undone, so it is never the main button. */
 export function Mend({ story, pathOf, isUrgent, onChange }: Props) {
   const { mendable = [] } = story;
-  const needsOperator = isUrgent ? story.needsOperator : undefined;
   // The form stays with the step that was opened, so that a saga which moves on meanwhile does not lose its next step.
   const [chosen, choose] = useState<string>();
   const [told, tell] = useState('');
@@ -46,7 +45,6 @@ export function Mend({ story, pathOf, isUrgent, onChange }: Props) {
           <button
             key={each.step}
             type="button"
-            class={each.step === needsOperator?.step && !current ? 'primary' : undefined}
             aria-expanded={each === current}
             onClick={() => (tell(''), choose(each === current ? undefined : each.step))}
           >

@@ -1,23 +1,26 @@
 import type { SagaOutline } from '@tradewind/core/parts/outline-types.ts';
 import { PARENT_STEP } from '@tradewind/core/sagas/domain/flow.ts';
-import type { WorkerReport } from '@tradewind/core/workers/runtime/schemas.ts';
 import { describeAttribution, describePrincipal } from '@tradewind/messages/principal.ts';
-import type { LastError } from '@tradewind/core/sagas/inspection/last-errors.ts';
 import type { SagaStory, StepProgress } from '@tradewind/core/sagas/inspection/schemas.ts';
-import { scopedTarget } from '@tradewind/messages/tenant.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
+import { tenantOf } from '@tradewind/messages/tenant.ts';
+import type { SagaCause } from '../../incidents/saga-cause.ts';
 import { href } from '../address.ts';
 import { call } from '../api.ts';
 import { formatDuration, formatExactTime, formatTime } from '../format.ts';
+import { IncidentList } from '../incidents.tsx';
 import { Action } from '../parts/action.tsx';
 import { Facts, Failure, Json, Panel } from '../parts/layout.tsx';
+import { lastAddressOf } from '../places.ts';
 import { usePlatform } from '../platform.ts';
 import { usePolled } from '../poll.ts';
-import { HeldWorkers, useWorkers } from '../queues/workers.tsx';
+import { FieldValue, isIdField, Related } from '../search/related.tsx';
 import { Trace } from '../traces/trace.tsx';
 import { Flow, type Mark } from './flow.tsx';
 import { requestIntervention } from './intervene.tsx';
 import { Mend } from './mend.tsx';
-import { heldFor, SagaState, useLastErrors, Waits } from './state.tsx';
+import { sagaPath } from './path.ts';
+import { SagaState, useCause, Waits } from './state.tsx';
 import { describeEvent } from './story.ts';
 
 const MARKS: Record<SagaStory['progress'][number]['state'] | 'skipped' | 'tolerated', Mark | undefined> = {
@@ -34,10 +37,6 @@ function markFor({ state, byHand, items }: StepProgress): Mark | undefined {
   return byHand && state !== 'waiting' && !items ? { tone: 'quiet', text: `${byHand} by hand` } : MARKS[state];
 }
 
-export function sagaPath(name: string, id: string, tail = ''): string {
-  return scopedTarget(id, (own) => `/sagas/${name}/${own}${tail}`);
-}
-
 /** Shows one saga: its position in the flow, its events, and its trace. */
 export function OneSaga({ saga, id }: { saga: SagaOutline; id: string }) {
   const { name } = saga;
@@ -49,25 +48,30 @@ export function OneSaga({ saga, id }: { saga: SagaOutline; id: string }) {
     () => call<SagaStory>('GET', sagaPath(name, id)),
     (last) => (hasEnded(last) ? 10_000 : 700),
   );
-  const held = useHeld(story);
-  const lastErrors = useLastErrors(held ? undefined : story);
+  const cause = useCause(story);
+  const isFailing = cause.lastErrors.length > 0;
   const own = usePlatform().ownPages.find(({ showsSaga }) => showsSaga === name);
   return (
     <>
       <Panel
         title={`${name} ${id}`}
-        aside={<span aria-live="polite">{story && <SagaState saga={story} held={held} />}</span>}
+        aside={
+          <span aria-live="polite">
+            {story && <SagaState saga={story} cause={cause.incident} isFailing={isFailing} />}
+          </span>
+        }
       >
         <Failure error={error} />
         {story && (
           <>
+            <Trouble story={story} cause={cause} />
             <Progress saga={saga} story={story} />
-            <Trouble story={story} held={held} lastErrors={lastErrors} />
+            <Related id={id} here={href(['sagas', name, id])} />
           </>
         )}
         <div class="actions">
           {story && <Actions story={story} onChange={refresh} />}
-          <a href={href(['sagas', name])}>Back to the list</a>
+          <a href={lastAddressOf(['sagas', name])}>Back to the list</a>
           {own && <a href={href([own.path, id])}>Show in {own.title}</a>}
         </div>
       </Panel>
@@ -76,13 +80,14 @@ export function OneSaga({ saga, id }: { saga: SagaOutline; id: string }) {
           <Mend
             story={story}
             pathOf={(tail) => sagaPath(name, id, tail)}
-            isUrgent={isInTrouble(story, held, lastErrors)}
+            isUrgent={isFailing || (story.needsOperator ?? cause.incident) !== undefined}
             onChange={refresh}
           />
           <div class="columns wider-left">
             <Events events={story.events} />
             <Panel title="Input">
               <Json value={story.input} />
+              <InputIds story={story} />
             </Panel>
           </div>
           <Trace id={id} />
@@ -92,37 +97,35 @@ export function OneSaga({ saga, id }: { saga: SagaOutline; id: string }) {
   );
 }
 
-function useHeld(story: SagaStory | undefined): WorkerReport | undefined {
-  const { system } = usePlatform();
-  const { workers = [] } = useWorkers(story?.waits && system);
-  return story && heldFor(story, workers);
-}
-
-function isInTrouble({ needsOperator }: SagaStory, held: WorkerReport | undefined, lastErrors: LastError[]): boolean {
-  return !held && (needsOperator !== undefined || lastErrors.length > 0);
-}
-
-/** Shows why a saga's commands fail, and what operators have done by hand. */
+/** Shows why a saga does not go on, and what operators have done by hand. */
 function Trouble({
   story: { needsOperator, byHand = [] },
-  held,
-  lastErrors,
+  cause: { incident, lastErrors, child },
 }: {
   story: SagaStory;
-  held: WorkerReport | undefined;
-  lastErrors: LastError[];
+  cause: SagaCause;
 }) {
   return (
     <>
-      <HeldWorkers held={[held]} />
-      {needsOperator && !held && (
+      {incident && (
+        <IncidentList
+          incidents={[{ ...incident, error: lastErrors.length > 0 ? undefined : incident.error, holdsUp: [] }]}
+        />
+      )}
+      {child && (
+        <p>
+          It is stuck at its child <a href={href(['sagas', child.name, child.id])}>{`${child.name} ${child.id}`}</a>.
+        </p>
+      )}
+      {needsOperator && !incident && (
         <p class="bad">
           The step {needsOperator.step} needs an operator. It has not succeeded since {formatTime(needsOperator.since)}.
         </p>
       )}
-      {lastErrors.map(({ step, error, at }) => (
+      {lastErrors.map(({ step, error, at, isOfStep }) => (
         <p key={step} class="failure">
-          Last error of {step} (noted at {formatTime(at)}, and again each minute while it recurs): {error}
+          Last error of {step}, at {formatTime(at)}: {error}
+          {isOfStep && <small class="prose">That step must end before it is undone.</small>}
         </p>
       ))}
       {byHand.map(({ step, action, by, reason, at }) => (
@@ -132,6 +135,15 @@ function Trouble({
       ))}
     </>
   );
+}
+
+/** Links to what the saga's input names by id, such as its room or its customer. */
+function InputIds({ story: { id, input } }: { story: SagaStory }) {
+  const ids = Object.entries(asRecord(input)).filter(([field]) => isIdField(field));
+  const links = ids.map(
+    ([field, value]) => [field, <FieldValue field={field} value={value} tenant={tenantOf(id)} />] as const,
+  );
+  return <Facts facts={Object.fromEntries(links)} />;
 }
 
 function Actions({ story: { name, id, state, failure }, onChange }: { story: SagaStory; onChange(): void }) {

@@ -9,8 +9,8 @@ export function Outage({ saga, told }: { saga: SagaOutline; told: Pick<SagaList,
   if (stepTimeoutMs === undefined) return null;
   const [figure, ...rest] = describeOutage(findOutlastedOutage(saga, stepTimeoutMs), formatDuration);
   return (
-    <p>
-      <strong>This saga {figure}</strong> <span class="quiet">{rest.join(' ')}</span>
+    <p class="quiet">
+      This saga {figure} {rest.join(' ')}
     </p>
   );
 }

@@ -1,43 +1,53 @@
 import type { SagaOutline } from '@tradewind/core/parts/outline-types.ts';
-import { countInNeed, findHeld } from '@tradewind/core/sagas/inspection/held-workers.ts';
 import type { InterventionAction } from '@tradewind/core/sagas/inspection/intervene-all.ts';
-import type { SagaList, SagaSummary } from '@tradewind/core/sagas/inspection/schemas.ts';
-import type { WorkerReport } from '@tradewind/core/workers/runtime/schemas.ts';
+import type { SagaList } from '@tradewind/core/sagas/inspection/schemas.ts';
 import { useState } from 'preact/hooks';
 import type { PageProps } from '../extension.d.ts';
+import { findCertainHolder } from '../../incidents/holder.ts';
+import type { Incident } from '../../incidents/incident.ts';
 import { href, toQuery } from '../address.ts';
 import { call } from '../api.ts';
-import { formatCount, formatTime } from '../format.ts';
-import { Filter, Lookup } from '../parts/find.tsx';
+import { formatCount } from '../format.ts';
+import { IncidentList } from '../incidents.tsx';
+import { Filter } from '../parts/find.tsx';
 import { Empty, Failure, Panel, ServiceLink, Tabs, Unknown } from '../parts/layout.tsx';
-import { Pager, Table } from '../parts/table.tsx';
+import { Pager } from '../parts/table.tsx';
 import { WithTenant } from '../parts/tenants.tsx';
 import { usePlatform } from '../platform.ts';
 import { usePolled } from '../poll.ts';
-import { HeldWorkers, useWorkers } from '../queues/workers.tsx';
 import { Delays } from './delays.tsx';
 import { Flow, type Mark } from './flow.tsx';
 import { Intervene } from './intervene.tsx';
 import { OneSaga } from './one-saga.tsx';
 import { Outage } from './outage.tsx';
-import { heldFor, SagaState, STATE_TITLES, useLastErrors, Waits } from './state.tsx';
+import { STATE_TITLES } from './state.tsx';
+import { SagaTable } from './table.tsx';
 
 const PAGE_SIZE = '15';
+/** The most sagas that need an operator which stand on top of the newest ones. */
+const MAX_PINNED = '5';
+/** A search or a count ends after this time, so that a page is quick however many sagas there are. */
+const WITHIN_MS = '500';
 /** The label of each filter's field, by its name in the address and the route. */
 const FILTERS = { step: 'step', reason: 'reason', olderThan: 'older than, as 15m', newerThan: 'newer than, as 2d' };
 /** The tab of this state has all sagas that need an operator, also those that are in another state. */
 const NEEDS_OPERATOR = 'compensation-failed';
-const selectionOf = (state: string) => (state === NEEDS_OPERATOR ? { needsOperator: 'true' } : { state });
-const countsOf = (open: SagaList | undefined, workers: WorkerReport[]) => ({
-  ...open?.counts,
-  [NEEDS_OPERATOR]: open && countInNeed(open, workers),
-});
+const selectionOf = (state: string) =>
+  state === NEEDS_OPERATOR ? { needsOperator: 'true' } : { state, order: 'newest' };
 const ACTIONS = new Map<string, InterventionAction[]>([
   ['all', ['resume', 'cancel']],
   ['open', ['resume', 'cancel']],
   ['running', ['cancel']],
   ['compensation-failed', ['resume']],
 ]);
+
+/** Sagas that only wait for a paused worker or the like need no operator of their own. */
+function countsOf(open: SagaList | undefined, incidents: Incident[]): Record<string, number | undefined> {
+  if (!open) return {};
+  const { counts, needOperator = 0, waiting = [] } = open;
+  const held = waiting.filter((wait) => findCertainHolder(wait, incidents)).reduce((sum, { sagas }) => sum + sagas, 0);
+  return { ...counts, [NEEDS_OPERATOR]: Math.max(counts[NEEDS_OPERATOR], needOperator - held) };
+}
 
 /** Only a saga whose step was rejected can be resumed, and the others that need an operator have no action for many. */
 function actionsOf(state: string, open: SagaList | undefined): InterventionAction[] {
@@ -67,7 +77,19 @@ export function SagasPage({ rest: [name, id], query }: PageProps) {
 }
 
 const readList = (name: string, query: Record<string, string | undefined>) =>
-  call<SagaList>('GET', `/sagas/${name}${toQuery(query)}`);
+  call<SagaList>('GET', `/sagas/${name}${toQuery({ ...query, withinMs: WITHIN_MS })}`);
+
+/** @param pinsStuck whether the sagas that need an operator come before the newest ones */
+async function readPage(
+  name: string,
+  query: Record<string, string | undefined>,
+  pinsStuck: boolean,
+): Promise<SagaList> {
+  const page = await readList(name, { ...query, limit: PAGE_SIZE });
+  if (!pinsStuck || !page.needOperator) return page;
+  const { sagas: stuck } = await readList(name, { needsOperator: 'true', limit: MAX_PINNED });
+  return { ...page, sagas: [...stuck, ...page.sagas.filter(({ id }) => !stuck.some((each) => each.id === id))] };
+}
 
 function SagaKind({ saga, query }: { saga: SagaOutline; query: URLSearchParams }) {
   const { name, service } = saga;
@@ -83,9 +105,8 @@ function SagaKind({ saga, query }: { saga: SagaOutline; query: URLSearchParams }
         ? 3_600_000
         : 2_000 + 20 * ((last.ended?.confirmed ?? 0) + (last.ended?.cancelled ?? 0)),
   );
-  const { system } = usePlatform();
-  const { waiting = [] } = open ?? {};
-  const { workers = [] } = useWorkers(waiting.length > 0 ? system : undefined);
+  const { incidents = [] } = usePlatform();
+  const causes = incidents.filter(({ holdsUp }) => holdsUp.some(({ page }) => page?.path.join() === `sagas,${name}`));
   const endedMark = (tone: Mark['tone'], n = 0) =>
     ended && { tone: n > 0 ? tone : ('quiet' as const), text: `${formatCount(n)}${ended.complete ? '' : '+'}` };
   const markOf = (step: string): Mark | undefined => {
@@ -94,50 +115,45 @@ function SagaKind({ saga, query }: { saga: SagaOutline; query: URLSearchParams }
   };
   return (
     <>
-      <Panel title={name} aside={<ServiceLink name={service} />}>
-        <Failure error={openError ?? endedError} />
-        <HeldWorkers held={waiting.map((each) => findHeld(each, workers))} />
-        <Outage saga={saga} told={open} />
+      <Failure error={openError ?? endedError} />
+      {causes.length > 0 && (
+        <Panel title="What holds them up">
+          <IncidentList incidents={causes} />
+        </Panel>
+      )}
+      <Search name={name} open={open} query={query} />
+      <Panel title={`Steps of ${name}`} aside={<ServiceLink name={service} />}>
         <Flow
           saga={saga}
           markOf={markOf}
           outcomes={{ confirmed: endedMark('good', ended?.confirmed), cancelled: endedMark('quiet', ended?.cancelled) }}
         />
+        <Outage saga={saga} told={open} />
       </Panel>
       <Delays list={open} />
-      <Search name={name} open={open} workers={workers} query={query} />
     </>
   );
 }
 
-function Search({
-  name,
-  open,
-  workers,
-  query,
-}: {
-  name: string;
-  open: SagaList | undefined;
-  workers: WorkerReport[];
-  query: URLSearchParams;
-}) {
+function Search({ name, open, query }: { name: string; open: SagaList | undefined; query: URLSearchParams }) {
   const [state, cursor] = [query.get('state') ?? 'all', query.get('cursor') ?? undefined];
   const fields = Object.entries(FILTERS);
   const filter = Object.fromEntries(fields.map(([field]) => [field, query.get(field) || undefined]));
   const at = (change: Record<string, string | undefined>) => href(['sagas', name], { state, ...filter, ...change });
   const toFilter = (values: Record<string, string>) =>
     Object.fromEntries(fields.map(([field, label]) => [field, values[label]?.trim() || undefined]));
+  const { incidents = [] } = usePlatform();
   const [typed, setTyped] = useState(filter);
   const isFiltered = Object.values(filter).some(Boolean);
   // A filter may make the service read thousands of sagas for one page, so such a list is polled less often.
   const list = usePolled(
-    () => readList(name, { ...selectionOf(state), ...filter, cursor, limit: PAGE_SIZE }),
+    () => readPage(name, { ...selectionOf(state), ...filter, cursor }, state === 'all' && !isFiltered && !cursor),
     isFiltered ? 10_000 : 2_000,
     at({ cursor }),
   );
-  const counts: Record<string, number | undefined> = isFiltered ? {} : countsOf(open, workers);
+  const counts: Record<string, number | undefined> = isFiltered ? {} : countsOf(open, incidents);
   return (
-    <Panel title="By state" aside={<Lookup label={open?.idField ?? 'id'} at={(id) => href(['sagas', name, id])} />}>
+    <Panel title={name}>
       <Tabs
         label="States"
         tabs={Object.entries({ all: 'all', open: 'open', ...STATE_TITLES }).map(([each, title]) => ({
@@ -154,7 +170,12 @@ function Search({
       />
       <Conditions filter={filter} />
       <Failure error={list.error} />
-      <SagaTable name={name} list={list.value} workers={workers} onlyInNeed={state === NEEDS_OPERATOR} />
+      <SagaTable
+        name={name}
+        list={list.value}
+        hasFailed={list.error !== undefined}
+        onlyInNeed={state === NEEDS_OPERATOR}
+      />
       <Pager cursor={cursor} next={list.value?.nextCursor} at={(next) => at({ cursor: next })} />
       <Intervene
         key={at(typed)}
@@ -173,47 +194,4 @@ function Conditions({ filter }: { filter: Record<string, string | undefined> }) 
   const given = Object.entries(FILTERS).filter(([field]) => filter[field]);
   const words = given.map(([field, label]) => `${label.replace(/,.*/, '')} ${filter[field]}`);
   return words.length > 0 ? <p class="quiet">Filtered by: {words.join(', ')}</p> : null;
-}
-
-function StepWithError({ step, waits }: { step: string } & Pick<SagaSummary, 'waits'>) {
-  const [last] = useLastErrors({ waits });
-  return <>{last ? `${last.step}: ${last.error}` : step}</>;
-}
-
-function StepOrReason({ saga, isHeld }: { saga: SagaSummary; isHeld: boolean }) {
-  const { steps, stoppedAt = [], waits, reason, failure, needsOperator } = saga;
-  if (failure) return <>{`${failure.step}: ${failure.detail}`}</>;
-  if (needsOperator && !isHeld) return <StepWithError step={needsOperator.step} waits={waits} />;
-  return <>{steps.join(', ') || [stoppedAt.join(', '), reason].filter(Boolean).join(': ')}</>;
-}
-
-function SagaTable(props: { name: string; list: SagaList | undefined; workers: WorkerReport[]; onlyInNeed: boolean }) {
-  const { name, list, workers, onlyInNeed } = props;
-  return (
-    <Table
-      label={`Sagas of ${name}`}
-      columns={[list?.idField ?? 'id', 'state', 'step or reason', 'waits for', 'since', 'started']}
-      rows={list?.sagas.flatMap((saga) => {
-        const { id, waits, startedAt, updatedAt, since = updatedAt } = saga;
-        const held = heldFor(saga, workers);
-        if (held && onlyInNeed) return [];
-        return {
-          key: id,
-          cells: [
-            <a class="id long" href={href(['sagas', name, id])}>
-              {id}
-            </a>,
-            <SagaState saga={saga} held={held} />,
-            <StepOrReason saga={saga} isHeld={held !== undefined} />,
-            <Waits waits={waits} />,
-            <time dateTime={since}>{formatTime(since)}</time>,
-            <time dateTime={startedAt}>{formatTime(startedAt)}</time>,
-          ],
-        };
-      })}
-      empty={
-        list?.nextCursor === undefined ? 'There is none.' : 'There is none among these. The next page may have some.'
-      }
-    />
-  );
 }

@@ -1,12 +1,13 @@
 import { describeWait } from '@tradewind/core/sagas/inspection/describe-wait.ts';
-import { findHeld } from '@tradewind/core/sagas/inspection/held-workers.ts';
-import { fetchLastErrors, type LastError } from '@tradewind/core/sagas/inspection/last-errors.ts';
-import type { SagaSummary } from '@tradewind/core/sagas/inspection/schemas.ts';
-import type { WorkerReport } from '@tradewind/core/workers/runtime/schemas.ts';
+import type { SagaStory, SagaSummary } from '@tradewind/core/sagas/inspection/schemas.ts';
+import { INCIDENT_TITLES, type Incident } from '../../incidents/incident.ts';
+import type { Get } from '../../incidents/observe.ts';
+import { findHeldBy, findSagaCause, type SagaCause } from '../../incidents/saga-cause.ts';
 import type { Tone } from '../extension.d.ts';
 import { call } from '../api.ts';
 import { formatCount, formatTime } from '../format.ts';
 import { Badge } from '../parts/layout.tsx';
+import { usePlatform } from '../platform.ts';
 import { usePolled } from '../poll.ts';
 
 type State = SagaSummary['state'];
@@ -29,31 +30,33 @@ export function Waits({ waits = [] }: Pick<SagaSummary, 'waits'>) {
   return <>{[...waits.slice(0, MAX_WAITS).map((wait) => describeWait(wait, formatTime)), ...more].join('; ')}</>;
 }
 
-/** Returns the held worker that keeps a saga waiting. A saga that waits only for such workers needs no operator. */
-export function heldFor(
-  { waits = [], needsOperator, failure }: SagaSummary,
-  workers: WorkerReport[],
-): WorkerReport | undefined {
-  const concerned = waits.filter(({ step }) => !failure && (!needsOperator || step === needsOperator.step));
-  return concerned.map((wait) => findHeld(wait, workers)).find(Boolean);
-}
-
+/** @param props `cause` is the incident that holds the saga up, which then needs no operator of its own. */
 export function SagaState({
   saga: { state, needsOperator },
-  held,
+  cause,
+  isFailing,
 }: {
   saga: SagaSummary;
-  held: WorkerReport | undefined;
+  cause: Incident | undefined;
+  isFailing: boolean;
 }) {
-  if (held)
-    return <Badge tone="busy">{`${state}, ${held.status === 'paused' ? 'worker paused' : 'provider down'}`}</Badge>;
+  if (cause) return <Badge tone="bad">{`${state}, ${INCIDENT_TITLES[cause.kind]}`}</Badge>;
+  if (isFailing && !needsOperator) return <Badge tone="bad">{`${state}, failing`}</Badge>;
   if (needsOperator && state !== 'compensation-failed')
     return <Badge tone="bad">{`${state}, needs an operator`}</Badge>;
   return <Badge tone={TONES[state] ?? 'busy'}>{STATE_TITLES[state]}</Badge>;
 }
 
-/** Polls the last errors of the commands that a saga waits for. */
-export function useLastErrors(saga: Pick<SagaSummary, 'waits'> | undefined): LastError[] {
-  const commands = saga?.waits?.map(({ command }) => command?.id).join();
-  return usePolled(() => fetchLastErrors(saga ?? {}, (path) => call('GET', path)), 5_000, commands).value ?? [];
+/** Polls why a saga does not go on. The incident that stops all sagas at its step is known at once. */
+export function useCause(saga: (SagaSummary & Pick<SagaStory, 'group'>) | undefined): SagaCause {
+  const { incidents = [] } = usePlatform();
+  const get: Get = <Body,>(path: string) => call<Body>('GET', path).catch(() => undefined);
+  const awaited = saga?.waits?.map(({ command, saga: kin }) => command?.id ?? kin);
+  const { value } = usePolled(
+    async () => saga && findSagaCause(saga, incidents, get),
+    5_000,
+    JSON.stringify([awaited, incidents.map(({ kind, subject }) => kind + subject)]),
+  );
+  const known = saga && findHeldBy(saga, incidents);
+  return { lastErrors: [], ...value, ...(known && { incident: known }) };
 }

@@ -1,11 +1,11 @@
 import type { PageProps } from '../extension.d.ts';
 import { CORRELATION_ID } from '../../traces/attributes.ts';
 import type { TraceSummary } from '../../traces/store.ts';
-import { href } from '../address.ts';
+import { href, SEARCH_PATH } from '../address.ts';
 import { ask } from '../api.ts';
 import { formatDuration, formatTime } from '../format.ts';
 import { Badge, Failure, IdLink, Panel, Tabs } from '../parts/layout.tsx';
-import { Filter, Lookup } from '../parts/find.tsx';
+import { Filter } from '../parts/find.tsx';
 import { Pager, Table } from '../parts/table.tsx';
 import { hueOf, usePlatform } from '../platform.ts';
 import { usePolled } from '../poll.ts';
@@ -29,15 +29,19 @@ export function TracesPage({ rest: [id], query }: PageProps) {
 
 function OneTrace({ id }: { id: string }) {
   const trace = useTrace(id);
-  const spans = trace.value?.spans;
-  const ids = spans?.map(({ attributes }) => attributes[CORRELATION_ID]).filter((each) => typeof each === 'string');
+  const { spans = [] } = trace.value ?? {};
+  const ids = [...new Set(spans.map(({ attributes }) => attributes[CORRELATION_ID]))].filter(
+    (each) => typeof each === 'string',
+  );
+  const [first] = ids;
   return (
     <>
       <p class="lead actions">
         <span>
-          {spans?.length && !ids?.includes(id) ? 'Request' : 'Id'} <code>{id}</code>
+          {spans.length > 0 && !ids.includes(id) ? 'Request' : 'Id'} <code>{id}</code>
         </span>
-        {ids && <SagaLinks ids={ids.length > 0 ? [...new Set(ids)] : [id]} />}
+        {trace.value && <SagaLinks ids={spans.length === 0 ? [id] : ids} />}
+        {first !== undefined && <a href={href([SEARCH_PATH, first])}>All with the id {first}</a>}
       </p>
       <TracePanel trace={trace} />
     </>
@@ -65,12 +69,7 @@ function RecentTraces({ query }: { query: URLSearchParams }) {
     .filter((trace) => mentions(trace, search) && (cursor === undefined || cursorOf(trace) <= cursor))
     .sort((one, other) => (cursorOf(one) < cursorOf(other) ? 1 : -1));
   const next = traces?.[PAGE_SIZE];
-  const aside = (
-    <>
-      <Filter values={{ search }} at={(values) => href(['traces'], { show: show || 'all', ...values })} />
-      <Lookup label="id or instance" at={(id) => href(['traces', id])} />
-    </>
-  );
+  const aside = <Filter values={{ search }} at={(values) => href(['traces'], { show: show || 'all', ...values })} />;
   return (
     <Panel title="Recent traces" aside={aside}>
       <Tabs

@@ -32,7 +32,10 @@ export function TracePanel({ trace: { value, error } }: { trace: Polled<TraceVie
   const { system } = usePlatform();
   const { rows, services, duration } = layOut(value?.spans ?? []);
   return (
-    <Panel title="Trace" aside={rows.length > 0 && `${countOf(rows.length, 'span')}, ${formatDuration(duration)}`}>
+    <Panel
+      title="Trace"
+      aside={rows.length > 0 && `${countOf(value?.spans.length ?? 0, 'span')}, ${formatDuration(duration)}`}
+    >
       <Failure error={error} />
       {value && rows.length === 0 && (
         <Empty>
@@ -96,7 +99,7 @@ function Thrown({ span }: { span: FinishedSpan }) {
   );
 }
 
-function Row({ row: { span, depth, left, width } }: { row: WaterfallRow }) {
+function Row({ row: { span, depth, left, width, times } }: { row: WaterfallRow }) {
   const { system } = usePlatform();
   const { service, name, error, attributes, logLevel, caller } = span;
   const status = Number(attributes['http.response.status_code']);
@@ -115,6 +118,7 @@ function Row({ row: { span, depth, left, width } }: { row: WaterfallRow }) {
         {typeof message === 'string' && <strong> {nameOfMessage(message, system)}</strong>}
         {caller && <span class="quiet"> by {describePrincipal(caller)}</span>}
         {!logLevel && (error !== undefined || status >= 400) && <span class="bad"> failed: {status || error}</span>}
+        {times > 1 && <strong> {times} times</strong>}
       </span>
       <span class="track">
         <span style={`left: min(${left}%, 100% - 3px); width: ${width}%`} />

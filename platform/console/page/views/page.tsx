@@ -5,13 +5,15 @@ import type { ViewStatus } from '@tradewind/core/views/life-cycle/schemas.ts';
 import type { PageProps, Tone } from '../extension.d.ts';
 import { href, toQuery } from '../address.ts';
 import { call } from '../api.ts';
-import { countOf } from '../format.ts';
+import { countOf, formatTime } from '../format.ts';
 import { Filter } from '../parts/find.tsx';
 import { Badge, Empty, Facts, Failure, Panel, ServiceLink, Tabs, Unknown } from '../parts/layout.tsx';
 import { Pager, Table } from '../parts/table.tsx';
 import { TenantChoice } from '../parts/tenants.tsx';
 import { usePlatform } from '../platform.ts';
 import { usePolled } from '../poll.ts';
+import { ROW_KEY } from '../search/find.ts';
+import { FieldValue } from '../search/related.tsx';
 import { RebuildPanel } from './rebuild.tsx';
 
 const PAGE_SIZE = '20';
@@ -60,13 +62,14 @@ function ConditionBadge({ condition, behind }: ViewStatus) {
 function Summary({ view }: { view: ViewOutline }) {
   const { name, service, version, key, reads, group, tables } = view;
   const { parked = 0 } = usePlatform().status?.groups.find((each) => each.group === group) ?? {};
-  const { value, error } = usePolled(() => call<ViewStatus>('GET', `/views/${idOf(view)}?brief=true`), 1_000);
+  const { value, error } = usePolled(
+    () => call<ViewStatus>('GET', `/views/${idOf(view)}?brief=true&dated=true`),
+    1_000,
+  );
   return (
     <Panel title={name} aside={value && error === undefined && <ConditionBadge {...value} />}>
       <Failure error={error} />
-      {value?.gaps?.map((gap) => (
-        <Failure key={gap.detail} error={describeGap(name, gap)} />
-      ))}
+      {value && <Gaps {...value} />}
       <Facts
         facts={{
           service: <ServiceLink name={service} />,
@@ -81,6 +84,25 @@ function Summary({ view }: { view: ViewOutline }) {
   );
 }
 
+/** Says what the rows lack, and how to get dropped events back. */
+function Gaps({ name, group, gaps = [], behindSince }: ViewStatus) {
+  return (
+    <>
+      {behindSince && <p>Its oldest unread event is from {formatTime(behindSince)}.</p>}
+      {gaps.map((gap) => (
+        <Failure key={gap.detail} error={describeGap(name, gap)} />
+      ))}
+      {gaps.some(({ detail }) => detail.includes('--dropped')) && (
+        <p>
+          No rebuild of this version folds{' '}
+          <a href={href(['parked', group], { state: 'dropped' })}>the dropped events</a>. To get them back, correct the
+          handler and raise the <code>version</code>.
+        </p>
+      )}
+    </>
+  );
+}
+
 type Filters = Record<string, string | undefined>;
 
 function Rows({ view, query }: { view: ViewOutline; query: URLSearchParams }) {
@@ -88,11 +110,12 @@ function Rows({ view, query }: { view: ViewOutline; query: URLSearchParams }) {
   const tenant = query.get('tenant') || firstTenant;
   const filters: Filters = {
     ...(hasTenants && { tenant }),
+    [ROW_KEY]: query.get(ROW_KEY) ?? undefined,
     ...Object.fromEntries(view.by.map((field) => [field, query.get(field) ?? undefined])),
   };
   const at = (values: Filters) => href(['views', idOf(view)], values);
   return (
-    <Panel title="Rows" aside={Object.keys(filters).length > 0 && <Filter values={filters} at={at} />}>
+    <Panel title="Rows" aside={<Filter values={filters} at={at} labels={{ [ROW_KEY]: view.key ?? 'key' }} />}>
       {hasTenants && tenant === undefined ? (
         <TenantChoice at={(chosen) => at({ ...filters, tenant: chosen })}>
           Each tenant has its own rows. Enter a tenant above
@@ -106,6 +129,8 @@ function Rows({ view, query }: { view: ViewOutline; query: URLSearchParams }) {
 
 function RowTable({ view, filters, cursor }: { view: ViewOutline; filters: Filters; cursor: string | undefined }) {
   const { fields } = view;
+  const { firstTenant } = usePlatform().system;
+  const tenant = filters['tenant'] === firstTenant ? undefined : filters['tenant'];
   const path = `/views/${idOf(view)}/rows${toQuery({ ...filters, cursor, limit: PAGE_SIZE })}`;
   const load = () => call<{ items: Record<string, unknown>[]; nextCursor?: string }>('GET', path);
   const { value, error } = usePolled(load, 2_000, path);
@@ -115,7 +140,13 @@ function RowTable({ view, filters, cursor }: { view: ViewOutline; filters: Filte
       <Table
         label={`Rows of ${view.name}`}
         columns={fields}
-        rows={value?.items.map((row, at) => ({ key: String(at), cells: fields.map((field) => toText(row[field])) }))}
+        rows={value?.items.map((row, at) => ({
+          key: String(at),
+          cells: fields.map((field) => (
+            <FieldValue field={field === view.key ? 'id' : field} value={row[field]} tenant={tenant} />
+          )),
+        }))}
+        hasFailed={error !== undefined}
         empty={Object.values(filters).some(Boolean) ? 'No row has these values.' : 'The view has no rows yet.'}
       />
       <Pager
@@ -125,8 +156,4 @@ function RowTable({ view, filters, cursor }: { view: ViewOutline; filters: Filte
       />
     </>
   );
-}
-
-function toText(value: unknown): string {
-  return typeof value === 'string' ? value : (JSON.stringify(value) ?? '');
 }

@@ -107,7 +107,8 @@ function Details({ rebuild }: { rebuild: Rebuild }) {
         <p>
           <progress aria-label="Records folded" max={Math.max(total, records, 1)} value={records} />
           <span class="quiet">
-            {formatCount(records)} of {formatCount(total)} <Rate rebuild={rebuild} />
+            {total === 0 ? 'It is starting.' : `${formatCount(records)} of ${formatCount(total)}`}{' '}
+            <Rate rebuild={rebuild} />
           </span>
         </p>
       )}
