@@ -6233,7 +6233,7 @@ declare module 'tradewind/internal/core/tables/tables.ts' {
 
 declare module 'tradewind/internal/core/tables/write.ts' {
   import type { z } from 'zod';
-  import type { Tables } from 'tradewind/internal/core/tables/definition.ts';
+  import type { Part } from 'tradewind/internal/core/parts/part.ts';
   export interface TablesWriteOptions<Db = unknown, StandIn = unknown, Row = z.ZodObject, About = string | undefined> {
     /** The id of what is changed. Of the queries with `about`, only those for this id are then read again for their streams. */
     about?: About;
@@ -6253,7 +6253,7 @@ declare module 'tradewind/internal/core/tables/write.ts' {
   /** What the `write` of a route returns to change its service's tables. */
   export interface TablesWrite<Result = unknown> extends TablesWriteOptions {
     readonly kind: 'tables-write';
-    readonly tables: Tables;
+    readonly tables: Part;
     /** A phantom field that is never set. */
     readonly result?: Result;
   }
