@@ -107,6 +107,15 @@ test('with a kubeconfig it says where it acts, leads, and neither asks nor chang
   });
 });
 
+test('a resource without signals is ready while its Deployment exists', async () => {
+  putService({ health: { silentForMs: 100 } });
+  start();
+  await waitUntil('it is ready', () => conditionOf('Ready')?.status === 'True');
+  server.remove('web');
+  await waitUntil('it is not', () => conditionOf('Ready')?.status === 'False');
+  expect(conditionOf('Ready')).toMatchObject({ reason: 'DeploymentMissing' });
+});
+
 test.each([
   ['missing rights', () => (deniedResource = 'pods'), /may not list pods, watch pods:/],
   ['a missing CRD', () => (refusal = 404), /has no CRD resilientservices.tradewind.dev: run `kubectl apply/],

@@ -14,6 +14,7 @@ import { collectDefaultMetrics, Registry } from 'prom-client';
 import { registerCanaryMetrics } from './canary/metrics.ts';
 import { config } from './config.ts';
 import { withDecisions } from './explain/serve-decisions.ts';
+import { registerFailoverMetrics } from './failover/metrics.ts';
 import { ApiServer } from './kubernetes/api-server.ts';
 import { checkAccess } from './kubernetes/check-access.ts';
 import { describeCluster, findCluster } from './kubernetes/find-cluster.ts';
@@ -72,6 +73,7 @@ try {
     probed: () => controller.probed,
   });
   registerCanaryMetrics(metrics, () => controller.releases);
+  registerFailoverMetrics(metrics, () => controller.roles);
   const election = new LeaderElection({
     ...runtime,
     api,

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { objectivesOf, serviceLevelRules } from '@tradewind/run/running-system/service-levels.ts';
 import { shopObjectives } from '@tradewind/shop/objectives.ts';
 import { describeWith } from '../../test/harness/describe-with.ts';
-import { alertsOf, ofPod, overdue, readRules, services, up } from '../test/alert-rules.ts';
+import { alertsOf, ofPod, overdue, readRules, services, up, WITH_OPERATOR } from '../test/alert-rules.ts';
 import { runPromtool, testAlerts, type GivenSeries } from '../test/promtool.ts';
 
 /** The interval between two values of a test series. */
@@ -138,6 +138,19 @@ const scenarios: [what: string, series: GivenSeries, firing: Record<string, stri
         'TradewindLogBehindStore critical',
         'TradewindStoreUnchecked warning',
       ],
+      '44m': [],
+    },
+  ],
+  [
+    'Kafka lacks copies, and RabbitMQ memory',
+    {
+      ...busy,
+      [`kafka_server_replicamanager_underreplicatedpartitions{${ofPod('kafka')}}`]: meanwhile(0, 12),
+      [`rabbitmq_alarms_memory_used_watermark{${ofPod('rabbitmq')}}`]: meanwhile(0, 1),
+    },
+    {
+      '14m': ['TradewindRabbitMQAlarm critical'],
+      '26m': ['TradewindRabbitMQAlarm critical', 'TradewindKafkaUnderReplicated warning'],
       '44m': [],
     },
   ],
@@ -327,6 +340,17 @@ describeWith('helm', () => {
       const tried = scenarios.flatMap(([, , firing]) => Object.values(firing).flat());
       const known = alertsOf(readRules()).map(({ alert, labels }) => `${alert} ${labels['severity']}`);
       expect(new Set([...tried, 'TradewindCertificateEnds warning'])).toEqual(new Set(known));
+    });
+
+    test('the operator fails for a while, and later has no pod', () => {
+      const errors = `operator_reconciles_total{${ofPod('tradewind-operator')}, reconciler="scaling", result="error"}`;
+      const series = { ...busy, [errors]: growingMeanwhile(0, 5), [active('tradewind-operator')]: '1x24 stale' };
+      const firing = {
+        '26m': ['TradewindReconcilesFail warning'],
+        '44m': [],
+        '56m': ['TradewindOperatorGone critical'],
+      };
+      expect(testAlerts({ rules: readRules(WITH_OPERATOR), series, interval: INTERVAL, firing })).toContain('SUCCESS');
     });
 
     test('a certificate is told of a month before it ends, on the day that it was made for', () => {

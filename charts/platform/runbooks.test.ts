@@ -3,7 +3,7 @@ import path from 'node:path';
 import { expect, test } from '@jest/globals';
 import { describeWith } from '../../test/harness/describe-with.ts';
 import { runTradewind } from '../../test/harness/run-tradewind.ts';
-import { alertsOf, readRules, WITH_BACKUPS } from '../test/alert-rules.ts';
+import { alertsOf, readRules, WITH_BACKUPS, WITH_OPERATOR } from '../test/alert-rules.ts';
 
 const runbooks = readFileSync(path.join(import.meta.dirname, '../../docs/reference/alerts.md'), 'utf8');
 
@@ -22,6 +22,8 @@ describeWith('helm', () => {
   test('each alert has a section in docs/reference/alerts.md, and each section an alert', () => {
     const sections = [...runbooks.matchAll(/^### (Tradewind\w+)$/gm)].map(([, name]) => name);
     expect(sections).toEqual([...new Set(sections)]);
-    expect(new Set(sections)).toEqual(new Set(alertsOf(readRules(WITH_BACKUPS)).map(({ alert }) => alert)));
+    expect(new Set(sections)).toEqual(
+      new Set(alertsOf(readRules(WITH_BACKUPS, WITH_OPERATOR)).map(({ alert }) => alert)),
+    );
   });
 });

@@ -287,7 +287,7 @@ podAnnotations: {}
 # -- Annotations of the Deployment.
 deploymentAnnotations: {}
 
-# -- Only for tools that replace files in running containers, such as `skaffold dev`. The file system is writable, and there are no startup and liveness probes, since a
+# -- Only for tools that replace files in running containers, such as `skaffold dev`. The file system is writable, and no probe restarts a pod, since a
 # process with an error waits for the next saved file.
 development: false
 

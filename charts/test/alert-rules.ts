@@ -9,8 +9,9 @@ interface Alert {
 interface Rules {
   groups: { rules: Alert[] }[];
 }
-/** An argument of helm with which the chart has all its alerts. */
+/** With these two arguments of helm, the chart has all its alerts. */
 export const WITH_BACKUPS = '--set=global.postgres.cloudNativePG=true,postgres.backups.bucket=s3://backups';
+export const WITH_OPERATOR = '--set=resilience.enabled=true';
 export const readRules = (...more: string[]): Rules =>
   findManifest<Rules>(renderManifests([], ...more), 'PrometheusRule', 'tradewind').spec;
 export const alertsOf = ({ groups }: Rules) =>

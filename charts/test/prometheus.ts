@@ -90,7 +90,7 @@ export async function askPrometheus(
   seconds: number | undefined,
 ): Promise<Series[]> {
   const now = Date.now() / 1_000;
-  const query = expression.replaceAll('$__rate_interval', `${RATE_S}s`).replaceAll('$namespace', '.*');
+  const query = expression.replaceAll('$__rate_interval', `${RATE_S}s`).replaceAll(/\$(namespace|called)/g, '.*');
   const range: Record<string, string> =
     seconds === undefined ? {} : { start: String(now - seconds), end: String(now), step: '1' };
   const answer = await fetch(`${origin}/api/v1/query${seconds === undefined ? '' : '_range'}`, {

@@ -8,8 +8,7 @@ resilience:
   services:
     # customers has a fixed number of replicas, so that each replica's share of the traffic changes only when one fails.
     customers:
-      # Pods for development have no livenessProbe, from which the operator would take the port and the path.
-      health: &health { port: 9090, path: /health/live, deleteAfterSeconds: 120 }
+      health: &health { deleteAfterSeconds: 120 }
     orders:
       maxReplicas: 3
       signals: [{ kafkaLag: { group: orders.saga, perReplica: 50 } }]

@@ -16,6 +16,7 @@ const labels = { app: 'web' };
 const template = (more = {}) => ({ metadata: { labels: { ...labels, ...more } } });
 let server: SmallApiServer;
 let api: ApiServer;
+let metrics: Registry;
 let controller: Controller;
 let pods: Awaited<ReturnType<typeof startPod>>[];
 
@@ -48,7 +49,9 @@ beforeEach(async () => {
         creationTimestamp: `2026-01-0${index + 1}T00:00:00Z`,
       },
     });
+  metrics = new Registry();
   controller = new Controller({
+    metrics,
     api,
     namespace: 'shop',
     everyMs: 10,
@@ -81,6 +84,20 @@ test('one pod is active; when it hangs, the other one is', async () => {
   pods[0]!.answer = hung;
   await untilActive('second');
   expect(server.lease.spec).toMatchObject({ holderIdentity: 'second', leaseTransitions: 2 });
+});
+
+test('the metrics show the roles, the takeovers and the reconciles', async () => {
+  putDeployment({ template: template() });
+  await start();
+  await untilActive('first');
+  pods[0]!.answer = hung;
+  const roles = () => controller.roles.map(({ pod, isActive }) => `${pod} ${isActive}`).join();
+  await waitUntil('the roles have changed', () => roles() === 'first false,second true', { everyMs: 5 });
+  const takeovers = 'operator_events_total{deployment="web",reason="Activated"} 2';
+  await waitUntil('both takeovers are counted', async () => (await metrics.metrics()).includes(takeovers));
+  expect(await metrics.metrics()).toMatch(
+    /^operator_reconciles_total\{reconciler="failover",result="success"\} [1-9]/m,
+  );
 });
 
 test('a request of a user is taken off the resource, and followed once', async () => {

@@ -14,11 +14,15 @@ interface Surroundings {
   autoscalers: readonly HorizontalPodAutoscaler[];
 }
 
+export function describeMissing(deployment: string): Obstacle {
+  return { reason: 'DeploymentMissing', message: `There is no Deployment ${deployment}.` };
+}
+
 export function findObstacle(
   { metadata, spec: { deployment: wanted } }: ResilientService,
   { deployment, services, autoscalers }: Surroundings,
 ): Obstacle | undefined {
-  if (!deployment) return { reason: 'DeploymentMissing', message: `There is no Deployment ${wanted}.` };
+  if (!deployment) return describeMissing(wanted);
   if (deployment.metadata.deletionTimestamp !== undefined)
     return { reason: 'DeploymentMissing', message: `The Deployment ${wanted} is being deleted.` };
   const other = autoscalers.find(

@@ -1,8 +1,10 @@
 import type { Random } from '@tradewind/chassis/random.ts';
+import { Registry } from 'prom-client';
 import { CanaryReconciler } from '../canary/canary-reconciler.ts';
 import type { ReleaseReport } from '../canary/canary-status.ts';
 import type { Decision } from '../explain/decision.ts';
 import { FailoverReconciler } from '../failover/failover-reconciler.ts';
+import type { PodRole } from '../failover/metrics.ts';
 import { Cleaner } from '../health/cleaner.ts';
 import { HealthReconciler } from '../health/health-reconciler.ts';
 import type { Witness } from '../health/node-state.ts';
@@ -10,18 +12,22 @@ import type { ApiServer } from '../kubernetes/api-server.ts';
 import { AUTOSCALERS, DEPLOYMENTS, PODS, RESILIENT_SERVICES, type Kind } from '../kubernetes/kinds.ts';
 import type { LeaderState } from '../kubernetes/leader-election.ts';
 import type { Deployment, HorizontalPodAutoscaler, KubernetesObject, Pod } from '../kubernetes/objects.ts';
+import { isPodOf } from '../kubernetes/pods.ts';
 import { isSelected } from '../kubernetes/selector.ts';
 import { WatchedCollection } from '../kubernetes/watched-collection.ts';
+import { ACTIVE } from '../resource/failover.ts';
 import type { ResilientService } from '../resource/resilient-service.ts';
 import type { Reconciler } from './reconciler.ts';
 import { reconcileIntervalMs } from './intervals.ts';
-import { ReconcileLoop } from './loop.ts';
+import { ReconcileLoop, type LoopOptions } from './loop.ts';
+import { ReconcileMetrics, type ReconcilerKind } from './metrics.ts';
 import { OutOfReachReconciler } from './out-of-reach.ts';
 import { Scaler, type ScalerOptions } from './scaler.ts';
 
 interface ControllerOptions extends Pick<ScalerOptions, 'namespace' | 'readers' | 'clock' | 'logger'> {
   api: ApiServer;
   random: Random;
+  metrics?: Registry;
   /** Interval between two reconciles of a resource. It grows when there are many resources. */
   everyMs: number;
   /** Whether the addresses of pods can be reached from this process. Default: true. */
@@ -35,6 +41,7 @@ const CLEAN_EVERY_MS = 1_000;
  */
 export class Controller {
   readonly #options: ControllerOptions;
+  readonly #work: ReconcileMetrics;
   readonly #services: WatchedCollection<ResilientService>;
   readonly #deployments: WatchedCollection<Deployment>;
   readonly #pods: WatchedCollection<Pod>;
@@ -48,6 +55,7 @@ export class Controller {
 
   constructor(options: ControllerOptions) {
     this.#options = options;
+    this.#work = new ReconcileMetrics(options.metrics ?? new Registry());
     this.#services = this.#watch(RESILIENT_SERVICES, (name, { spec }) => {
       this.#refresh(name);
       // The other resources of the Deployment are woken too, since only the oldest of them may manage it.
@@ -107,6 +115,22 @@ export class Controller {
     return this.#leaderState === 'leads' ? [...this.#releases.values()] : [];
   }
 
+  /** The pods of each Deployment with `spec.failover`; none unless this process is the leader. */
+  get roles(): PodRole[] {
+    if (this.#leaderState !== 'leads') return [];
+    return this.#services.values().flatMap(({ spec }) => {
+      const [deployment, label] = [this.#deployments.get(spec.deployment), spec.failover?.label];
+      if (!deployment || label === undefined) return [];
+      return this.pods
+        .filter((pod) => isPodOf(pod, deployment))
+        .map(({ metadata: { name, labels } }) => ({
+          deployment: spec.deployment,
+          pod: name,
+          isActive: labels?.[label] === ACTIVE,
+        }));
+    });
+  }
+
   /** All pods of the namespace. */
   get pods(): Pod[] {
     return this.#pods.values();
@@ -149,11 +173,12 @@ export class Controller {
   }
 
   #open(name: string): ReconcileLoop[] {
-    const { random, clock, reachesPods = true } = this.#options;
+    const { reachesPods = true } = this.#options;
     const logger = this.#options.logger.child({ resilientService: name });
     const options = {
       ...this.#options,
       logger,
+      work: this.#work,
       services: this.#services,
       deployments: this.#deployments,
       pods: this.#pods,
@@ -163,15 +188,21 @@ export class Controller {
       witnesses: this.#witnesses,
       wake: () => this.#wake(name),
     };
-    const reconcilers: Reconciler[] = [
-      new Scaler(name, options),
-      reachesPods ? new HealthReconciler(name, options) : new OutOfReachReconciler(name, 'health', options),
-      reachesPods ? new FailoverReconciler(name, options) : new OutOfReachReconciler(name, 'failover', options),
-      new CanaryReconciler(name, options),
+    const loop = (kind: ReconcilerKind, reconciler: Reconciler) =>
+      this.#startLoop(kind, reconciler, { logger, everyMs: () => this.#everyMs() });
+    const probing = (kind: 'health' | 'failover', Probing: typeof HealthReconciler | typeof FailoverReconciler) =>
+      loop(kind, reachesPods ? new Probing(name, options) : new OutOfReachReconciler(name, kind, options));
+    return [
+      loop('scaling', new Scaler(name, options)),
+      probing('health', HealthReconciler),
+      probing('failover', FailoverReconciler),
+      loop('canary', new CanaryReconciler(name, options)),
     ];
-    return reconcilers.map(
-      (reconciler) => new ReconcileLoop({ clock, random, logger, everyMs: () => this.#everyMs(), reconciler }),
-    );
+  }
+
+  #startLoop(kind: ReconcilerKind, reconciler: Reconciler, options: Pick<LoopOptions, 'logger' | 'everyMs'>) {
+    const onEnd: LoopOptions['onEnd'] = (result, tookMs) => this.#work.noteReconcile(kind, result, tookMs);
+    return new ReconcileLoop({ ...this.#options, ...options, reconciler, onEnd });
   }
 
   #everyMs(): number {
@@ -179,11 +210,8 @@ export class Controller {
   }
 
   #clean(): ReconcileLoop {
-    return new ReconcileLoop({
-      ...this.#options,
-      everyMs: () => CLEAN_EVERY_MS,
-      reconciler: new Cleaner({ ...this.#options, pods: this.#pods }),
-    });
+    const cleaner = new Cleaner({ ...this.#options, pods: this.#pods });
+    return this.#startLoop('cleaning', cleaner, { logger: this.#options.logger, everyMs: () => CLEAN_EVERY_MS });
   }
 
   #watch<Resource extends KubernetesObject>(

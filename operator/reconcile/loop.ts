@@ -6,13 +6,15 @@ import { pauseAfter } from '@tradewind/resilience/backoff.ts';
 import { SETTLED_INTERVALS } from './intervals.ts';
 import type { Reconciler } from './reconciler.ts';
 
-interface LoopOptions {
+export interface LoopOptions {
   clock: Clock;
   random: Random;
   logger: Logger;
   /** Returns the interval until the next reconcile. It is called after each one. */
   everyMs(): number;
   reconciler: Reconciler;
+  /** Called after each reconcile. */
+  onEnd(result: 'success' | 'error', tookMs: number): void;
 }
 
 const MAX_PAUSE_MS = 45_000;
@@ -106,11 +108,14 @@ export class ReconcileLoop {
   }
 
   async #reconcile(stopped: AbortSignal): Promise<void> {
-    const { clock, reconciler } = this.#options;
-    this.#reconcilingSince = clock.elapsed();
+    const { clock, reconciler, onEnd } = this.#options;
+    const since = (this.#reconcilingSince = clock.elapsed());
+    let result: 'success' | 'error' = 'error';
     try {
       await reconciler.reconcile(stopped);
+      result = 'success';
     } finally {
+      onEnd(result, clock.elapsed() - since);
       this.#reconcilingSince = undefined;
     }
   }

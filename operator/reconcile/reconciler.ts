@@ -4,6 +4,7 @@ import type { ApiServer } from '../kubernetes/api-server.ts';
 import type { Deployment, HorizontalPodAutoscaler, Pod } from '../kubernetes/objects.ts';
 import type { WatchedCollection } from '../kubernetes/watched-collection.ts';
 import type { ResilientService } from '../resource/resilient-service.ts';
+import type { ReconcileMetrics } from './metrics.ts';
 
 /** Brings one aspect of a resource to its desired state: the number of replicas, pod health, or the active pod. */
 export interface Reconciler {
@@ -34,6 +35,7 @@ export interface ReconcilerOptions extends Surroundings {
   namespace: string;
   clock: Clock;
   logger: Logger;
+  work: ReconcileMetrics;
   /** Triggers all reconcilers of the resource at once. */
   wake(): void;
 }

@@ -14,7 +14,7 @@ import { ContestReporter } from './contest-reporter.ts';
 import { writeDeletionCosts } from './deletion-cost.ts';
 import { writeEvent } from './events.ts';
 import type { Reconciler, ReconcilerOptions } from './reconciler.ts';
-import { describeFinding, type Finding } from './scaling-status.ts';
+import { describeFinding, describeUnscaled, type Finding } from './scaling-status.ts';
 import { StatusWriter } from './status-writer.ts';
 
 export interface ScalerOptions extends ReconcilerOptions {
@@ -63,7 +63,7 @@ export class Scaler implements Reconciler {
     if (!isScaled(service)) {
       this.#options.decisions.delete(this.#name);
       await this.#contest.withdraw(service);
-      await this.#status.write(service, undefined);
+      await this.#status.write(service, describeUnscaled(service, deployments.get(service.spec.deployment)));
       this.#watches = [];
       return;
     }

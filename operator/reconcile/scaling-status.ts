@@ -1,6 +1,6 @@
 import type { DampedPlan } from '../damping/damped-plan.ts';
 import { describeBackoffs, joinMessages } from '../damping/describe-backoffs.ts';
-import type { Obstacle } from '../plan/obstacle.ts';
+import { describeMissing, type Obstacle } from '../plan/obstacle.ts';
 import type { Reading } from '../plan/plan.ts';
 import type { Deployment } from '../kubernetes/objects.ts';
 import type { ResilientService } from '../resource/resilient-service.ts';
@@ -18,6 +18,13 @@ export function describeFinding({ metadata: { generation }, spec }: ResilientSer
     ...(finding.state === 'scaled' && describeSize(finding)),
     condition: judge(finding, spec.replicas),
   };
+}
+
+/** Builds the `Ready` condition of a resource without signals, so that `kubectl wait` and Argo CD can ask any resource for it. */
+export function describeUnscaled({ spec }: ResilientService, deployment: Deployment | undefined): StatusPart {
+  if (!deployment) return { condition: { status: 'False', ...describeMissing(spec.deployment) } };
+  const message = 'There are no signals, so the operator leaves the number of pods alone.';
+  return { condition: { status: 'True', reason: 'NotScaled', message } };
 }
 
 function judge(finding: Finding, pinned: number | undefined): StatusPart['condition'] {

@@ -40,9 +40,12 @@ function findCounters(queries: RangeQuery[]): string[] {
   const selectors = queries.flatMap(({ expression }) => expression.match(/\w+\{[^}]*\}(?=\[)/g) ?? []);
   return [...new Set(selectors)]
     .map((selector) => selector.replaceAll('=~', '='))
-    .flatMap((series) =>
-      series.includes('_bucket{') ? ['1', '+Inf'].map((le) => series.replace('}', `, le="${le}"}`)) : [series],
-    );
+    .flatMap((series) => (series.includes('_bucket{') ? withEach(series, 'le', ['1', '+Inf']) : series))
+    .flatMap((series) => (series.startsWith('balancer_requests') ? withEach(series, 'endpoint', ['a', 'b']) : series));
+}
+
+function withEach(series: string, label: string, values: string[]): string[] {
+  return values.map((value) => series.replace('}', `, ${label}="${value}"}`));
 }
 
 /**

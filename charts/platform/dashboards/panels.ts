@@ -8,6 +8,7 @@ import {
   VizTooltipOptionsBuilder,
 } from '@grafana/grafana-foundation-sdk/common';
 import {
+  AnnotationQueryBuilder,
   type Dashboard,
   DashboardBuilder,
   DashboardCursorSync,
@@ -45,6 +46,8 @@ export interface Board {
   uid: string;
   title: string;
   about: string;
+  /** Whether the variable `called` chooses among the services that others call. */
+  choosesCalled?: boolean;
   /** Graphs by the title of their row. */
   rows: Record<string, Graph[]>;
 }
@@ -87,12 +90,29 @@ export function called(expression: string): string {
   return `label_replace(${expression}, "service", "$1", "exported_service", "(.+)")`;
 }
 
+/** Selects the series of the called services that the variable `called` names, and labels them as `called` does. */
+export function ofCalled(build: typeof select, metric: string, ...labels: string[]): string {
+  const scraped = build(metric, 'exported_service=~"$called"', ...labels);
+  return called(`${scraped} or ${build(metric, 'exported_service=""', 'service=~"$called"', ...labels)}`);
+}
+
+/** Gives the series of each service and endpoint the label `replica`: the pod at that address, or else the address. */
+export function byReplica(expression: string): string {
+  const copy = (of: string, to: string, from: string, pattern: string) =>
+    `label_replace(${of}, "${to}", "$1", "${from}", "${pattern}")`;
+  const targets = copy(copy(select('up', 'pod!=""'), 'ip', 'instance', '(.+):[0-9]+'), 'replica', 'pod', '(.+)');
+  // A new pod can get the address of one whose series has not ended yet.
+  const pods = `topk by (ip) (1, group by (ip, replica) (${targets}))`;
+  const named = `${copy(expression, 'ip', 'endpoint', '.*://(.+):[0-9]+')} * on (ip) group_left (replica) ${pods}`;
+  return `${named} or on (service, endpoint) ${copy(expression, 'replica', 'endpoint', '(?:.*://)?(.+)')}`;
+}
+
 /** Labels a series by its pod or, where there are no pods, by the scraped instance. */
 export function byProcess(expression: string): string {
   return `label_replace(label_replace(${expression}, "process", "$1", "instance", "(.+)"), "process", "$1", "pod", "(.+)")`;
 }
 
-export function dashboard({ uid, title, about, rows }: Board): Dashboard {
+export function dashboard({ uid, title, about, choosesCalled, rows }: Board): Dashboard {
   const board = new DashboardBuilder(title)
     .uid(uid)
     .description(about)
@@ -119,13 +139,40 @@ export function dashboard({ uid, title, about, rows }: Board): Dashboard {
         .label('Scrape interval')
         .description('How often Prometheus scrapes the services. With a shorter value than that, rates have gaps.')
         .defaultValue(scrapeInterval.default),
-    );
+    )
+    .annotation(operatorMarks());
+  if (choosesCalled) board.withVariable(calledVariable());
   for (const [name, graphs] of Object.entries(rows)) {
     board.withRow(new RowBuilder(name));
     for (const graph of graphs) board.withPanel(panel(graph, 24 / graphs.length));
   }
   const built = board.build();
   return { ...built, panels: built.panels?.map((each, at) => ({ ...each, id: at + 1 })) ?? [] };
+}
+
+/** Marks on each graph what the operator has done. The gauge's value is the time, so a mark does not wait for a scrape. */
+function operatorMarks(): AnnotationQueryBuilder {
+  return new AnnotationQueryBuilder()
+    .name('Operator')
+    .datasource(datasource)
+    .iconColor('orange')
+    .expr(`1000 * max by (deployment, reason) (${select('operator_last_event_timestamp_seconds')})`)
+    .useValueForTime(true)
+    .titleFormat('{{reason}}')
+    .textFormat('{{deployment}}');
+}
+
+function calledVariable(): QueryVariableBuilder {
+  return new QueryVariableBuilder('called')
+    .label('Service')
+    .datasource(datasource)
+    .query(`query_result(group by (service) (${called(select('balancer_calls_in_flight'))}))`)
+    .regex('/service="([^"]+)"/')
+    .refresh(VariableRefresh.OnTimeRangeChanged)
+    .multi(true)
+    .includeAll(true)
+    .allValue('.*')
+    .current({ selected: true, text: 'All', value: '$__all' });
 }
 
 function panel({ title, about, unit, queries }: Graph, width: number): Builder<Panel> {

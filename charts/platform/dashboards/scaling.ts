@@ -1,4 +1,4 @@
-import { dashboard, select } from './panels.ts';
+import { dashboard, quantile, rate, select } from './panels.ts';
 
 const max = (by: string[], metric: string) => `max by (${by.join(', ')}) (${select(metric)})`;
 /**
@@ -63,6 +63,20 @@ export const scaling = dashboard({
         queries: {
           '{{deployment}}: {{metric}}, {{side}}': max(['deployment', 'metric', 'side'], 'canary_failure_ratio'),
         },
+      },
+    ],
+    'The operator': [
+      {
+        title: 'Reconciles',
+        about: 'Reconciles a second. Errors that go on mean that the API server refuses the operator.',
+        unit: 'ops',
+        queries: { '{{reconciler}}: {{result}}': `sum by (reconciler, result) (${rate('operator_reconciles_total')})` },
+      },
+      {
+        title: 'Duration of a reconcile',
+        about: 'The 99th percentile. Scaling waits for its signals, and all of them for the API server.',
+        unit: 's',
+        queries: { '{{reconciler}}': quantile(0.99, ['reconciler'], 'operator_reconcile_duration_seconds') },
       },
     ],
   },

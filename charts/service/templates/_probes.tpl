@@ -9,7 +9,8 @@
 
 {{/*
 The startup probe checks only that the process is alive, since the service waits for its servers by itself. A starting or unready service
-holds its answer to the readiness probe until it is ready, so that it need not wait for the next one.
+holds its answer to the readiness probe until it is ready, so that it need not wait for the next one. In development, the liveness probe
+restarts nothing, and only tells the operator how to ask the pod.
 */}}
 {{- define "service.ownProbes" -}}
 {{- if not .Values.development }}
@@ -18,12 +19,12 @@ startupProbe:
   periodSeconds: 1
   timeoutSeconds: 2
   failureThreshold: 60
+{{- end }}
 livenessProbe:
   httpGet: { path: /health/live, port: admin }
   periodSeconds: 10
   timeoutSeconds: 5
-  failureThreshold: 3
-{{- end }}
+  failureThreshold: {{ .Values.development | empty | ternary 3 100000 }}
 readinessProbe:
   httpGet: { path: /health/ready, port: admin, httpHeaders: [{ name: Prefer, value: wait=2 }] }
   periodSeconds: 3

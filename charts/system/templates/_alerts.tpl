@@ -2,6 +2,8 @@
 {{- define "platform.alerts" -}}
 {{- $here := printf "namespace=%q" .Release.Namespace }}
 {{- include "platform.podAlerts" . }}
+{{- include "platform.operatorAlerts" . }}
+{{- include "platform.brokerAlerts" . }}
 - alert: TradewindServiceInactive
   expr: sum by (service) (service_active{ {{- $here }}}) == 0
   for: 5m
@@ -213,6 +215,41 @@
   for: 1m
   labels: { severity: critical }
   annotations: { summary: "There is no pod of {{ "{{ $labels.service }}" }}" }
+{{- end }}
+{{- end }}
+
+{{- define "platform.operatorAlerts" -}}
+{{- $operator := get .Subcharts "tradewind-operator" }}
+{{- if and $operator $operator.Values.monitor.enabled }}
+{{- $here := printf "namespace=%q, service=%q" .Release.Namespace $operator.Values.name }}
+- alert: TradewindOperatorGone
+  expr: absent(service_active{ {{- $here }}} == 1)
+  for: 2m
+  labels: { severity: critical }
+  annotations: { summary: "No operator leads, so nothing scales, heals or fails over" }
+- alert: TradewindReconcilesFail
+  expr: sum by (reconciler) (increase(operator_reconciles_total{ {{- $here }}, result="error"}[5m])) > 0
+  for: 10m
+  labels: { severity: warning }
+  annotations: { summary: "The operator keeps failing at {{ "{{ $labels.reconciler }}" }}" }
+{{- end }}
+{{- end }}
+
+{{- define "platform.brokerAlerts" -}}
+{{- if include "platform.runsServices" . }}
+{{- $here := printf "namespace=%q" .Release.Namespace }}
+- alert: TradewindKafkaUnderReplicated
+  expr: sum(kafka_server_replicamanager_underreplicatedpartitions{ {{- $here }}}) > 0
+  for: 10m
+  labels: { severity: warning }
+  annotations: { summary: "{{ "{{ $value }}" }} partitions of Kafka have fewer copies than they should" }
+{{- range $resource, $metric := dict "memory" "memory_used" "disk space" "free_disk_space" }}
+- alert: TradewindRabbitMQAlarm
+  expr: max by (pod) (rabbitmq_alarms_{{ $metric }}_watermark{ {{- $here }}}) == 1
+  for: 1m
+  labels: { severity: critical, resource: {{ $resource }} }
+  annotations: { summary: "{{ "{{ $labels.pod }}" }} is short of {{ $resource }}, so RabbitMQ takes no commands" }
+{{- end }}
 {{- end }}
 {{- end }}
 

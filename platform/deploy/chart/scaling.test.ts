@@ -8,7 +8,7 @@ const withQueues = (length: number) => [
 ];
 
 test('each service is healed, and one with work has the two pods that this needs', () => {
-  const health = { port: 9090, path: '/health/live' };
+  const health = {};
   expect(
     parse(scalingValues([...withQueues(1), { name: 'idle', groups: [], queues: [] }])).resilience.services,
   ).toEqual({

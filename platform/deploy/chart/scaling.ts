@@ -7,8 +7,6 @@ const MAX_REPLICAS = 4;
 /** The most signals that a ResilientService accepts. */
 const MAX_SIGNALS = 64;
 const COMMANDS_PER_REPLICA = 10;
-/** The port and the path are named, since a pod for development has no livenessProbe to take them from. */
-const health = { port: 9090, path: '/health/live' };
 
 type Consumer = Pick<ServiceManifest, 'name' | 'queues' | 'sources'> & { groups: readonly { name: string }[] };
 
@@ -19,7 +17,7 @@ type Consumer = Pick<ServiceManifest, 'name' | 'queues' | 'sources'> & { groups:
 export function scalingValues(services: readonly Consumer[], { partOf }: { partOf?: string } = {}): string {
   const scaled = services.filter((each) => signalsOf(each).length > 0);
   const specOf = (service: Consumer) => ({
-    health,
+    health: {},
     ...(scaled.includes(service) && {
       minReplicas: MIN_REPLICAS,
       maxReplicas: MAX_REPLICAS,
@@ -32,7 +30,7 @@ export function scalingValues(services: readonly Consumer[], { partOf }: { partO
     '# It replaces a pod only if there are two, so give `replicas` to the gateway and to a service without signals. Kubernetes restarts a single pod.',
     ...scalingWarnings(services).map((line) => `# ${line}`),
     toYaml({
-      resilience: { enabled: true, services: { ...(partOf === undefined && { gateway: { health } }), ...specs } },
+      resilience: { enabled: true, services: { ...(partOf === undefined && { gateway: { health: {} } }), ...specs } },
       ...Object.fromEntries(scaled.map(({ name }) => [name, { replicas: null, scaledElsewhere: true }])),
     }),
   ].join('\n');
