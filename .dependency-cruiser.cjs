@@ -119,7 +119,7 @@ module.exports = {
         path: '^examples/([^/]+)/',
         pathNot: [
           TESTS,
-          '^examples/(insights/|parcels/shipping/claims/|express-app/app\\.ts$|login/auth\\.ts$)',
+          '^examples/(insights/|parcels/shipping/claims/|express-app/app\\.ts$|login/auth\\.ts$|files/(s3|folder)\\.ts$)',
         ].flat(),
       },
       {

@@ -31,8 +31,8 @@ export const messageBugs: Mutant[] = [
     patches: [
       {
         file: 'packages/core/parts/runtime/event-consumer.ts',
-        find: 'return finish ? handling.then(() => finish(batch)) : handling;',
-        replace: 'return Promise.resolve(void handling.then(() => finish?.(batch)).catch(() => undefined));',
+        find: '        handleBatch,\n',
+        replace: '        async (batch) => void handleBatch(batch).catch(() => undefined),\n',
       },
     ],
   },

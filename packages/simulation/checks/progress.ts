@@ -1,10 +1,10 @@
 import { receiptLevels } from '@tradewind/core/commands/runtime/receipt-store.ts';
 import { parseCommandId } from '@tradewind/core/sagas/runtime/commands.ts';
+import type { ParkedRecord } from '@tradewind/log/parking/port.ts';
 import { DEFAULT_RETRY, type DeadLetter } from '@tradewind/tasks/port.ts';
 import { serviceOf } from '../plan/targets.ts';
 import { LIVENESS_TIMEOUT_MS, runUntil, timeLimit } from '../runtime/drain.ts';
 import type { PreparedSystem, Simulation } from '../runtime/simulation.ts';
-import { parkedKeysByGroup } from './pending-work.ts';
 import { listTimers } from './timers.ts';
 
 /** A reaction is tried for a day. Its last attempt may be a little earlier. */
@@ -36,7 +36,16 @@ function isDue(simulation: Simulation, { id, queue, sagaId }: { id: string; queu
   if (!isPrompt(simulation.system, queue)) return false;
   const { levels } = simulation.durable.of(serviceOf(queue)).store;
   const { waitMs = 0 } = receiptLevels.pick((name) => levels.get(name)?.data, id).backoff ?? {};
-  return waitMs <= DEFAULT_RETRY.maxDelayMs && !parkedKeysByGroup(simulation).some(({ keys }) => keys.includes(sagaId));
+  return waitMs <= DEFAULT_RETRY.maxDelayMs && !isParked(simulation, id, sagaId);
+}
+
+/** The answers to a child are parked under the key of its parent, so an answer is also found by its command. */
+function isParked({ system, durable }: Simulation, commandId: string, sagaId: string): boolean {
+  return system.targets.groups.some(({ name, service }) => {
+    const { keys, records } = durable.of(service).lot.group(name);
+    const isAnswer = ({ key, envelope }: ParkedRecord) => keys.has(key) && envelope.causationid === commandId;
+    return keys.has(sagaId) || records.values().some(isAnswer);
+  });
 }
 
 /** Whether the commands of a queue go to an aggregate or a worker that declares no waits of its own. */

@@ -94,7 +94,7 @@ describe('an aggregate', () => {
     // @ts-expect-error The state has another type.
     ['has another state', () => given(place).thenState({ heldBy: 7 })],
     // @ts-expect-error A contract is neither.
-    ['an aggregate, a saga or a view', () => given(seats)],
+    ['an aggregate, a saga, a view or another', () => given(seats)],
   ])('it fails with "%s"', (says, scenario) => expect(scenario).toThrow(says));
 });
 

@@ -4771,7 +4771,7 @@ declare module 'tradewind/internal/core/sagas/runtime/inputs.ts' {
      * @throws CodedError `message-invalid`, and as `Decoder.decode`
      */
     read(envelope: Envelope): Addressed[];
-    /** Returns the sagas that an event may move on. For one that cannot be read, that is the saga of its correlation id. */
+    /** Returns the sagas that an event may move on. */
     sagasOf(envelope: Envelope): Addressee[];
   }
 }
@@ -8952,12 +8952,7 @@ declare module 'tradewind/internal/platform/simulator/effects/effects.ts' {
   export {};
 }
 
-declare module 'tradewind/internal/platform/simulator/effects/scenario.ts' {
-  import type { Part } from 'tradewind/internal/core/parts/part.ts';
-  import type { Named } from 'tradewind/internal/messages/contract.ts';
-  import type { Duration } from 'tradewind/internal/messages/duration.ts';
-  import { type StandIn, type StandIns } from 'tradewind/internal/platform/simulator/stand-ins.ts';
-  import type { Effects } from 'tradewind/internal/platform/simulator/effects/effects.ts';
+declare module 'tradewind/internal/platform/simulator/effects/play-message.ts' {
   /** How a test calls a worker, or the function of a reaction. */
   export interface CallOptions {
     /** Default: `'given'`. */
@@ -8968,6 +8963,15 @@ declare module 'tradewind/internal/platform/simulator/effects/scenario.ts' {
     /** Calls it this many times with the same key, as happens after a crash. The last result counts. Default 1. */
     times?: number;
   }
+}
+
+declare module 'tradewind/internal/platform/simulator/effects/scenario.ts' {
+  import type { Part } from 'tradewind/internal/core/parts/part.ts';
+  import type { Named } from 'tradewind/internal/messages/contract.ts';
+  import type { Duration } from 'tradewind/internal/messages/duration.ts';
+  import { type StandIn, type StandIns } from 'tradewind/internal/platform/simulator/stand-ins.ts';
+  import type { Effects } from 'tradewind/internal/platform/simulator/effects/effects.ts';
+  import type { CallOptions } from 'tradewind/internal/platform/simulator/effects/play-message.ts';
   /** A test of a worker, a reaction or a schedule. Each `when…` begins with the given events and stand-ins alone. */
   export class EffectScenario {
     #private;

@@ -13,7 +13,17 @@ import { show, Story } from '@tradewind/simulation/given/story.ts';
 import { BEGINNING } from '@tradewind/simulation/given/time.ts';
 import { withMemoryService, type Surroundings } from '../memory-service.ts';
 import { Effects } from './effects.ts';
-import type { CallOptions } from './scenario.ts';
+
+/** How a test calls a worker, or the function of a reaction. */
+export interface CallOptions {
+  /** Default: `'given'`. */
+  key?: string;
+  /** For a compensation: the key of the command that it undoes. */
+  undoes?: string;
+  tenant?: string;
+  /** Calls it this many times with the same key, as happens after a crash. The last result counts. Default 1. */
+  times?: number;
+}
 
 /** The worker of a reaction gets the name of its queue from a service. */
 const SERVICE = 'given';

@@ -3,17 +3,7 @@ import type { Named } from '@tradewind/messages/contract.ts';
 import type { Duration } from '@tradewind/messages/duration.ts';
 import { withStandIn, type StandIn, type StandIns } from '../stand-ins.ts';
 import type { Effects } from './effects.ts';
-
-/** How a test calls a worker, or the function of a reaction. */
-export interface CallOptions {
-  /** Default: `'given'`. */
-  key?: string;
-  /** For a compensation: the key of the command that it undoes. */
-  undoes?: string;
-  tenant?: string;
-  /** Calls it this many times with the same key, as happens after a crash. The last result counts. Default 1. */
-  times?: number;
-}
+import type { CallOptions } from './play-message.ts';
 
 export function hasEffects({ kind }: { kind: string }): boolean {
   return ['worker', 'reaction', 'schedule'].includes(kind);

@@ -94,7 +94,7 @@ export class SagaInputs {
     }
   }
 
-  /** Returns the sagas that an event may move on. For one that cannot be read, that is the saga of its correlation id. */
+  /** Returns the sagas that an event may move on. */
   sagasOf(envelope: Envelope): Addressee[] {
     const stepsOf = (inputs: SagaInput[]) => inputs.flatMap((input) => ('step' in input ? baseOf(input.step) : []));
     try {
@@ -102,8 +102,16 @@ export class SagaInputs {
         'id' in each ? { id: each.id, steps: stepsOf(each.rivals ?? [each.input]) } : [],
       );
     } catch {
-      return [{ id: envelope.correlationid }];
+      return this.#guessSagas(envelope).map((id) => ({ id }));
     }
+  }
+
+  /** An event that cannot be read, such as one of a newer release, may be for the sender of its command, or for a saga that it names. */
+  #guessSagas(envelope: Envelope): string[] {
+    const { tenant, data, causationid, correlationid } = envelope;
+    const keyed = this.#keyed.get(this.#decoder.find(envelope)?.definition.type ?? '') ?? [];
+    const named = keyed.map(({ key }) => toStreamId(tenant, asRecord(data)[key]));
+    return [correlationid, parseCommandId(causationid)?.id, ...named].filter((id) => id !== undefined);
   }
 
   #address(message: EventType, envelope: Envelope): Addressed[] {
