@@ -57,7 +57,7 @@ async function readPanel(dashboard: Figure['dashboard'], panel: string): Promise
     .slice(0, MAX_LINES);
   const endpoints = [...new Set(shown.map(({ labels }) => labels['endpoint']))].sort();
   return shown.flatMap(({ legend, labels, points }) => {
-    const named: Series['labels'] = { ...labels, endpoint: String(endpoints.indexOf(labels['endpoint']) + 1) };
+    const named: Series['labels'] = { ...labels, replica: String(endpoints.indexOf(labels['endpoint']) + 1) };
     const label = legend.replace(/\{\{(\w+)\}\}/g, (_, name: string) => named[name] ?? '');
     return points.map(([at, value]) => ({ label, second: Math.round(at - begun), value }));
   });
