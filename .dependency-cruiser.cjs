@@ -125,6 +125,7 @@ module.exports = {
       {
         pathNot: [
           '^examples/$1/',
+          '^examples/files/(bucket|link)\\.ts$',
           '^crypto$',
           '^node_modules/drizzle-orm/',
           '^platform/(library|cli)/index\\.ts$',

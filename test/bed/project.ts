@@ -64,7 +64,12 @@ export class Project {
   copyExample(name: string, root = ROOT): void {
     const cwd = path.join(root, 'examples', name);
     const read = (file: string) => readFileSync(path.join(cwd, file), 'utf8');
-    for (const file of globSync(['*.ts', 'migrations/*'], { cwd })) this.write(file, read(file));
+    // An example may borrow files of examples/files. They come to lie beside its own.
+    const borrowed = /examples\/(files\/\{\S+\}\.ts) /.exec(read('README.md'))?.slice(1) ?? [];
+    for (const file of globSync(borrowed, { cwd: path.dirname(cwd) }))
+      this.write(path.basename(file), read(`../${file}`));
+    for (const file of globSync(['*.ts', 'migrations/*'], { cwd }))
+      this.write(file, read(file).replaceAll("from '../files/", "from './"));
     const [, packages, first = ''] =
       /^ +npm install (?:--save-exact )?(([\w@/-]+)@\d.*)$/m.exec(read('README.md')) ?? [];
     if (packages && !existsSync(this.path('node_modules', first))) this.install(...packages.split(' '));

@@ -39,6 +39,12 @@ test.each([
   120_000,
 );
 
+test('the food delivery has no breach in some seeds, in which orders are delivered and refunded', async () => {
+  const { report, lines } = await play('examples/delivery', 'platform', { from: 1, count: 3 });
+  expect(lines.at(-1)).toBe('3 seeds, no breach');
+  expect(Object.keys(report.seen)).toEqual(expect.arrayContaining(['orders.Delivered', 'billing.Refunded']));
+}, 120_000);
+
 test('a restore loses no event right after a refill has emptied its partition', async () => {
   const ferry = await withWorkload(await loadSystem(path.join(ROOT, 'test/systems/ferry/system.ts')));
   const scenario = restoresScenario(ferry);
