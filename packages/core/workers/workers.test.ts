@@ -127,10 +127,9 @@ test('a refusal does not count while an earlier call may still take effect', asy
   await expectLedgerToHold(bed, declared);
 });
 
-test('no compensation overtakes a call that runs in another process', async () => {
-  const declared = printShop({ hangsOnce: true });
-  // The first process takes no compensation, and the second starts when the first has the call.
-  const replica = await bed.start(declared, {
+/** Starts a process that takes no compensation. */
+const startWithoutShredder = (declared: ReturnType<typeof printShop>) =>
+  bed.start(declared, {
     ports: ({ tasks }) => ({
       tasks: {
         ...tasks!,
@@ -139,6 +138,30 @@ test('no compensation overtakes a call that runs in another process', async () =
       },
     }),
   });
+
+test('an old compensation runs soon if its command ends just before the compensation gets its row', async () => {
+  const declared = printShop({ deadline: '1d', hangsOnce: true });
+  const replica = await startWithoutShredder(declared);
+  await order(replica, 'hang');
+  await bed.clock.sleep(1_200_000);
+  const endingFirst =
+    (store: EventStore): EventStore['stepBacklog'] =>
+    async (queue, step) => {
+      if (queue === 'prints.shred' && step.add?.length && !told.includes('end hang')) {
+        release();
+        await bed.clock.sleep(1_000);
+      }
+      return store.stepBacklog(queue, step);
+    };
+  await bed.start(declared, { ports: ({ store }) => ({ store: { ...store!, stepBacklog: endingFirst(store!) } }) });
+  await bed.clock.sleep(10_000);
+  expect(of('hang')).toEqual(['begin', 'end', 'shred']);
+});
+
+test('no compensation overtakes a call that runs in another process', async () => {
+  const declared = printShop({ hangsOnce: true });
+  // The second process starts when the first has the call.
+  const replica = await startWithoutShredder(declared);
   await order(replica, 'hang');
   await bed.clock.until(() => told.length > 0);
   await bed.start(declared);

@@ -22,9 +22,15 @@ export async function afterItsCommand(
     if (begun && (await begun.executor.finish(begun))) continue;
     // The queue of an aggregate has no backlog, in which the copies of a compensation would be one row.
     if (!isOldest && !delivered.turn) return;
-    const { clock, random } = service.context.runtime;
-    throw waitFor('command', pollByAge(clock.now() - Date.parse(delivered.time), random));
+    throw waitFor('command', nextPollMs(service, delivered));
   }
+}
+
+/** The end of a command wakes only a compensation that has a row. One that is just getting its row may miss that, so it asks again soon. */
+function nextPollMs({ context }: DispatchContext, { turn, time }: Delivered): number {
+  const { clock, random } = context.runtime;
+  const isGettingRow = turn?.type === 'direct' || turn?.type === 'none';
+  return pollByAge(isGettingRow ? 0 : clock.now() - Date.parse(time), random);
 }
 
 /** Names a compensation in the receipt of its command. @returns false if an older copy of it is named there */
