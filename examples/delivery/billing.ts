@@ -1,18 +1,19 @@
 import { port, service, worker } from 'tradewind';
 import { billing } from './contracts.ts';
 
-/** No money moves in this bank. Like a real one, it charges once for each idempotency key. */
-function pretendBank(charges: Map<string, string>) {
+/** No money moves in this bank. Like a real one, it charges once for each idempotency key, even after a refund. */
+function pretendBank(charges: Map<string, { orderId: string; isRefunded: boolean }>) {
   return {
     async charge(key: string, { orderId, card }: { orderId: string; card: string }) {
-      if (card !== 'expired') charges.set(key, orderId);
+      if (card !== 'expired' && !charges.has(key)) charges.set(key, { orderId, isRefunded: false });
       return charges.has(key);
     },
     async refund(key: string) {
-      charges.delete(key);
+      const charge = charges.get(key);
+      if (charge) charge.isRefunded = true;
     },
     async paidOrders() {
-      return [...charges.values()];
+      return [...charges.values()].filter(({ isRefunded }) => !isRefunded).map(({ orderId }) => orderId);
     },
   };
 }
