@@ -93,6 +93,17 @@ describe('an order that a restaurant accepts and a courier takes', () => {
     expect(bed.stored('dinners').find(({ type }) => type.includes('.taken.'))?.data).toMatchObject({ courierId: 'ed' });
   });
 
+  test('keeps a reply refused under its key if its user was asked only later', async () => {
+    const pass = () => send('di', 'DELETE /offers/o1', undefined, 'k2');
+    await accept();
+    expect(await take('di', 'k1')).toMatchObject(UNKNOWN);
+    expect(await pass()).toMatchObject(UNKNOWN);
+    await bed.clock.sleep(32_000);
+    expect(await take('di', 'k1')).toMatchObject(UNKNOWN);
+    expect(await pass()).toMatchObject(UNKNOWN);
+    expect((await take('di')).status).toBe(202);
+  });
+
   test('lets an operator reply in the name of the user who is asked, and of no other', async () => {
     await accept();
     const takeFor = (courierId: string) => bed.request(replica, 'POST /dinners/o1/take', { body: { courierId } });

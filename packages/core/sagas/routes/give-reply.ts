@@ -13,6 +13,9 @@ import { askedUsersOf, underway, type SagaState } from '../domain/state.ts';
 import { replyStepsOf } from '../reply-step.ts';
 import type { InputOptions, Sagas } from '../runtime/sagas.ts';
 
+/** A refusal that rests on the saga's state, which may change. */
+class UncountedReply extends Problem {}
+
 /** A reply that has passed the roles and schemas of its route. */
 export interface GivenReply {
   event: EventType;
@@ -51,7 +54,7 @@ function checkKnown(sagas: Sagas, state: SagaState, steps: ReplyStep[], { caller
   const namesUsers = caller.role !== 'operator' && steps.every(({ from }) => from);
   const isStranger = namesUsers && !askedUsersOf(state).some((user) => user === userOf(caller));
   if (state.status === 'absent' || isStranger || !isOwnedBy(caller, guards, sagas.inputOf(state)))
-    throw new Problem('saga-unknown', `There is no such ${sagas.definition.title}.`);
+    throw new UncountedReply('saga-unknown', `There is no such ${sagas.definition.title}.`);
 }
 
 function isMeant({ instance, from, item }: OpenRequest, steps: ReplyStep[], reply: GivenReply): boolean {
@@ -71,11 +74,11 @@ function namesOtherItem(by: string | undefined, data: unknown, item: string | un
 function chooseAllowed(sagas: Sagas, state: SagaState, meant: OpenRequest[], { caller, guards, data }: GivenReply) {
   const saga = underway(state);
   if (!saga || meant.length === 0)
-    throw new Problem('saga-not-asking', `This ${sagas.definition.title} does not wait for this reply.`);
+    throw new UncountedReply('saga-not-asking', `This ${sagas.definition.title} does not wait for this reply.`);
   const allowed = meant.find(
     ({ instance }) => !guards.allow || isAllowed(caller, guards, data, sagas.parts.commands.knownAt(saga, instance)),
   );
-  if (!allowed) throw new Problem('forbidden', 'The rule of this route does not allow that.');
+  if (!allowed) throw new UncountedReply('forbidden', 'The rule of this route does not allow that.');
   return allowed;
 }
 
@@ -83,7 +86,7 @@ function userOf(caller: Caller): string | undefined {
   return caller.role === 'customer' ? caller.customerId : undefined;
 }
 
-/** Whether an error says that a reply has not counted. The saga may ask again, so that answer is kept under the request's key. */
+/** Whether an error says that a reply has not counted. The saga may still ask this caller, so that answer is kept under the request's key. */
 export function isUncountedReply(error: unknown): error is Problem {
-  return error instanceof Problem && error.code === 'saga-not-asking';
+  return error instanceof UncountedReply;
 }
