@@ -1,3 +1,4 @@
+import type { Connection } from '@tradewind/chassis/postgres/connection.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
 import { reviewOptions, type KnownOptions } from '@tradewind/messages/options.ts';
@@ -20,6 +21,8 @@ const OPTIONS: KnownOptions<TablesDefinition> = {
   simulate: 'plain',
   strict: 'guard',
 };
+
+const WRITES = new Set(['INSERT', 'UPDATE', 'DELETE', 'MERGE']);
 
 /** A program that only declares or simulates its tables needs no driver. */
 const loadPostgres = () => import('./postgres/store.ts');
@@ -87,19 +90,29 @@ function checkPeople({ people = 'none' }: TablesDefinition): void {
 
 async function beginStep<Result>(
   store: TableStore,
-  { tenant, signal, about, run }: StepWork<unknown, unknown, Result>,
+  { tenant, signal, about, run, onWrite }: StepWork<unknown, unknown, Result>,
 ): Promise<Uncommitted<Result>> {
   const transaction = await store.begin('step');
   signal?.addEventListener('abort', () => void transaction.end());
   try {
     signal?.throwIfAborted();
-    const result = await transaction.runFor(tenant, run);
+    const result = await transaction.runFor(tenant, run, onWrite && ((connection) => reportWrites(connection, onWrite)));
     transaction.markChanged(about === undefined ? undefined : slotOf(tenant, about));
     return { result, transaction };
   } catch (error) {
     await transaction.end();
     throw error;
   }
+}
+
+function reportWrites(connection: Connection, onWrite: (rowCount: number) => void): Connection {
+  return {
+    async query<Row extends pg.QueryResultRow>(statement: Parameters<Connection['query']>[0]) {
+      const result = await connection.query<Row>(statement);
+      if (WRITES.has(result.command)) onWrite(result.rowCount ?? 0);
+      return result;
+    },
+  };
 }
 
 function refuseStandIn(): never {

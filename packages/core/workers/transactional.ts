@@ -10,6 +10,8 @@ export interface StepWork<Db, StandIn, Result> {
   signal?: AbortSignal;
   /** The id of what is changed, for the streams of queries. Default: anything may have changed. */
   about?: string | undefined;
+  /** Is called after each statement of `run` that writes, with the number of its rows. */
+  onWrite?: ((rowCount: number) => void) | undefined;
   run(db: Db): Result | Promise<Result>;
   simulate(standIn: StandIn): Result;
 }

@@ -32,11 +32,13 @@ export async function commitToTables(
   if (request.checkVersion) refuseCondition(request.headers);
   if (context.personal && tables.definition.people !== 'none') await checkNotErased(context.personal, request, about);
   const owner = ownerBy(caller, { owner: ownerOf(own, tables) });
-  const toResult = (returned: unknown) => readResult(subject, write, owner, returned);
+  let lastWritten = 0;
+  const toResult = (returned: unknown) => readResult(subject, write, owner, { returned, lastWritten });
   const work = async () => {
     const { result, transaction } = await tables.begin(context, {
       tenant: caller.tenant,
       about,
+      onWrite: owner && ((rowCount) => (lastWritten = rowCount)),
       run: async (db) => toResult(await write.run(db)),
       simulate: (db) => toResult(write.simulate?.(db) ?? []),
     });
@@ -65,9 +67,9 @@ function readResult(
   subject: string,
   { about, row }: TablesWrite,
   owner: Owner | undefined,
-  returned: unknown,
+  { returned, lastWritten }: { returned: unknown; lastWritten: number },
 ): TablesWritten {
-  const fault = owner && findOwnerFault(returned, owner);
+  const fault = owner && findOwnerFault(returned, owner, lastWritten);
   if (fault === 'foreign') throw new Problem('row-unknown', 'There is no such row.');
   if (fault)
     throw new TypeError(

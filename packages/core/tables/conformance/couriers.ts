@@ -112,15 +112,15 @@ export const couriersService = service(
     route('PUT', '/notes/{id}', {
       uses: [courierTables],
       owner: 'courierId',
-      body: note.extend({ returns: z.boolean() }),
+      body: note.extend({ returns: z.boolean(), unwraps: z.boolean().optional() }),
       answers: { 204: null },
       write: ({ params, body }) =>
         courierTables.write({
-          run: (db) =>
-            db.query(`update notes set text = $2 where id = $1 ${body.returns ? 'returning courier_id' : ''}`, [
-              params.id,
-              body.text,
-            ]),
+          async run(db) {
+            const statement = `update notes set text = $2 where id = $1 ${body.returns ? 'returning courier_id' : ''}`;
+            const result = await db.query(statement, [params.id, body.text]);
+            return body.unwraps ? result.rows : result;
+          },
         }),
       answer: () => ({ status: 204 }),
     }),
