@@ -98,7 +98,8 @@ test('a write reaches no row of another owner or tenant, and must show whose row
 test('an empty list of rows hides no write to the row of another owner', async () => {
   const { body } = await send({ customer: 'cy', tenant: 'unwrapped' }, 'POST /notes', { body: { text: 'mine' } });
   const change = { body: { text: 'by eve', returns: false, unwraps: true } };
-  const statusFor = async (id: number) => (await send({ customer: 'eve', tenant: 'unwrapped' }, `PUT /notes/${id}`, change)).status;
+  const statusFor = async (id: number) =>
+    (await send({ customer: 'eve', tenant: 'unwrapped' }, `PUT /notes/${id}`, change)).status;
   expect([await statusFor(body.id), await statusFor(0)]).toEqual([500, 204]);
   expect(await textsOf('unwrapped')).toEqual([{ text: 'mine' }]);
 });

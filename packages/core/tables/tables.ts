@@ -96,7 +96,11 @@ async function beginStep<Result>(
   signal?.addEventListener('abort', () => void transaction.end());
   try {
     signal?.throwIfAborted();
-    const result = await transaction.runFor(tenant, run, onWrite && ((connection) => reportWrites(connection, onWrite)));
+    const result = await transaction.runFor(
+      tenant,
+      run,
+      onWrite && ((connection) => reportWrites(connection, onWrite)),
+    );
     transaction.markChanged(about === undefined ? undefined : slotOf(tenant, about));
     return { result, transaction };
   } catch (error) {

@@ -8,7 +8,11 @@ import { rowsIn } from './orm-statements.ts';
  * @param lastWritten how many rows the last writing statement has hit. Without `returning`, its list of rows is empty all the same.
  * @returns `foreign` if a row is somebody else's, and `unshown` if the result does not tell whose rows were written.
  */
-export function findOwnerFault(returned: unknown, { field, id }: Owner, lastWritten = 0): 'foreign' | 'unshown' | undefined {
+export function findOwnerFault(
+  returned: unknown,
+  { field, id }: Owner,
+  lastWritten = 0,
+): 'foreign' | 'unshown' | undefined {
   const rows = rowsIn(returned) ?? [returned];
   if (rows.length === 0 && lastWritten > 0) return 'unshown';
   const { rowCount } = asRecord(returned);

@@ -6884,6 +6884,8 @@ declare module 'tradewind/internal/core/workers/transactional.ts' {
     signal?: AbortSignal;
     /** The id of what is changed, for the streams of queries. Default: anything may have changed. */
     about?: string | undefined;
+    /** Is called after each statement of `run` that writes, with the number of its rows. */
+    onWrite?: ((rowCount: number) => void) | undefined;
     run(db: Db): Result | Promise<Result>;
     simulate(standIn: StandIn): Result;
   }

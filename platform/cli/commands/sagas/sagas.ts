@@ -223,7 +223,9 @@ async function intervene(
   const results = await withApi(command, context, work, dryRun ? { resumable: true } : {});
   for (const { name, sagas: changed, skipped } of results)
     if (id !== undefined && changed.length === 0)
-      throw new UserError(`the ${name} ${id} is not ${DONE[action]}: ${skipped[0]?.why ?? 'it does not match the filters, such as --reason or --step'}`);
+      throw new UserError(
+        `the ${name} ${id} is not ${DONE[action]}: ${skipped[0]?.why ?? 'it does not match the filters, such as --reason or --step'}`,
+      );
   writeResult(context, options.json, results, () =>
     formatInterventions(results, `${dryRun ? 'would be ' : ''}${DONE[action]}`),
   );
