@@ -13,6 +13,13 @@ test.each([
   [new Error('no charge: fetch failed', { cause: failed(undefined) }), 'no charge: fetch failed'],
   [new Error('no answer', { cause: new Error('the step charge is declared here') }), 'no answer'],
   [failed(new Error('no way to https://ada:secret@bank.test')), 'fetch failed: no way to https://[hidden]@bank.test'],
+  [new Error('no way to https://ada:secret@bank.test'), 'no way to https://[hidden]@bank.test'],
+  [failed(new Error('GET /pay?api_key=sk_1&page=2')), 'fetch failed: GET /pay?api_key=[hidden]&page=2'],
+  [
+    failed(new Error('GET /a?v=1&X-Amz-Signature=f0 failed')),
+    'fetch failed: GET /a?v=1&X-Amz-Signature=[hidden] failed',
+  ],
+  [new Error('no login with host=db password=hunter2'), 'no login with host=db password=[hidden]'],
 ])('%s is told with its causes, as "%s"', (error, text) => {
   expect(errorWithCauses(error)).toBe(text);
 });

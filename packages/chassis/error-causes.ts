@@ -12,20 +12,19 @@ const DECLARED_AT = Symbol('declared at');
 
 /**
  * Returns an error's message, followed by those of its causes, as in `fetch failed: read ECONNRESET`. A cause that says nothing
- * new is left out.
+ * new is left out, and credentials are redacted.
  */
 export function errorWithCauses(error: unknown): string {
   let text = errorMessage(error);
   let cause = causeOf(error);
   for (let left = MAX_CAUSES; left > 0 && cause !== undefined; left -= 1) {
     const message = errorMessage(cause);
-    if (!text.includes(message) && !DECLARATION.test(message))
-      text = [text, hideCredentials(message)].filter(Boolean).join(': ');
+    if (!text.includes(message) && !DECLARATION.test(message)) text = [text, message].filter(Boolean).join(': ');
     const { code } = asRecord(cause);
     if (typeof code === 'string' && SYSTEM_CODE.test(code) && !text.includes(code)) text += ` (${code})`;
     cause = causeOf(cause);
   }
-  return text;
+  return hideCredentials(text);
 }
 
 /** A connection that was tried at several addresses has an error for each, of which the first stands for all. */

@@ -15,11 +15,12 @@ const MAX_TEXT_LENGTH = 10_000;
 const MIN_PART_LENGTH = 5;
 
 /**
- * Patterns for credentials in URLs, bearer tokens, JSON Web Tokens and e-mail addresses. None may start in the middle
+ * Patterns for credentials in URLs and their queries, bearer tokens, JSON Web Tokens and e-mail addresses. None may start in the middle
  * of a long word, which would take quadratic time.
  */
 const CREDENTIALS: [RegExp, string][] = [
   [/:\/\/[^\s/@:]*:\S{0,1000}@/g, `://${HIDDEN}@`],
+  [/([?&][\w.-]{0,40}(?:key|token|secret|signature|sig|credential)=|password=)[^\s&#"')]+/gi, `$1${HIDDEN}`],
   [/\bbearer\s+[\w.~+/-]+=*/gi, `Bearer ${HIDDEN}`],
   [/\beyJ[\w-]+\.[\w-]+(\.[\w-]*)?/g, HIDDEN],
   [/(?<![\w.+-])[\w.+-]+@[\w-]+(\.[\w-]+)+/g, HIDDEN],

@@ -15,7 +15,7 @@ export function describeError(
 ): { message?: string; attributes: Record<string, string | number> } {
   if (!isErrorLike(error)) return { attributes: { 'error.type': hideCredentials(String(error)) } };
   const [, file, line] = /^(.+):(\d+)$/.exec(locate?.(error) ?? '') ?? [];
-  const message = hideCredentials(errorWithCauses(error)).slice(0, MAX_MESSAGE_LENGTH);
+  const message = errorWithCauses(error).slice(0, MAX_MESSAGE_LENGTH);
   return {
     ...(message && { message }),
     attributes: {
