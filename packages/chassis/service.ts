@@ -44,8 +44,11 @@ export interface Service {
   interruptWaits?(): void;
   /** Returns the reasons why the service is not ready; empty if it is. */
   unreadyReasons(): Promise<string[]>;
-  /** More fields for the response of `/health/ready`. Never rejects. */
-  readinessDetails?(): Promise<object>;
+  /**
+   * Returns more fields for the response of `/health/ready`. Never rejects.
+   * @param authorization the request's header, for fields that not everybody may see
+   */
+  readinessDetails?(authorization?: string): Promise<object>;
 }
 
 /** Something that runs until it is stopped: a subscription, a relay, a server. */

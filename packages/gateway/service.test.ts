@@ -568,6 +568,31 @@ test('ready says which services answer', async () => {
   });
 });
 
+test('only an operator is told why a service refuses work, and a bad token does not fail the probe', async () => {
+  const handler = createServiceHandler({ name: 'late', routes: [], problems: {} }, world());
+  const health = { unreadyReasons: () => Promise.resolve(['store-behind-log']) };
+  const late = await listen(withHealth(handler, health), { port: 0, clock, graceMs: 50 });
+  services.set('late', late);
+  await standing(
+    async (url) => {
+      await askReadiness(url, { late: 'unready' });
+      const operator = { authorization: `Bearer ${await issuer.issue({ operator: 'eve' })}` };
+      const callers = [{}, customer, { authorization: 'Bearer forged' }, operator];
+      const answers = await Promise.all(callers.map((headers) => get(`${url}/health/ready`, { headers })));
+      expect(answers.map(({ status, json }) => [status, json['refusals']])).toEqual([
+        [503, undefined],
+        [503, undefined],
+        [503, undefined],
+        [503, { late: ['store-behind-log'] }],
+      ]);
+      await late.stop();
+    },
+    {},
+    { services: [{ name: 'late' }] },
+  );
+  services.delete('late');
+});
+
 test('it is ready once a service was, and stays ready when all are down: a 503 tells more than a refused connection', async () => {
   const reasons: string[] = ['starting'];
   const handler = createServiceHandler({ name: 'late', routes: [], problems: {} }, world());

@@ -36,7 +36,7 @@ import { createPublicDocument, withServer, type PublicApi } from './http/openapi
 import { isOutcomePending, OutcomeWaits } from './http/outcome-waits.ts';
 import { createPathPrefix, prefixLinks, type PathPrefix } from './http/path-prefix.ts';
 import { ReadWaits } from './http/read-waits.ts';
-import { createReadinessCheck } from './http/readiness.ts';
+import { createReadinessCheck, limitToCaller } from './http/readiness.ts';
 import { RequestsInFlight } from './http/requests-in-flight.ts';
 import { createChangingRouter, hasOwnShape, isServiceRoute, mayWaitAt, mayWaitFor } from './http/routing.ts';
 import { partyOf, type Party } from './http/shares.ts';
@@ -223,8 +223,8 @@ export function gateway(
     stop,
     interruptWaits,
     unreadyReasons: untilReached(readiness),
-    readinessDetails: async () => ({
-      ...(await readiness()),
+    readinessDetails: async (authorization) => ({
+      ...(await limitToCaller(await readiness(), authorization, tokens)),
       load: requests.load,
       ...(tokens.keys && { keys: tokens.keys() }),
     }),

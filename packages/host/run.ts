@@ -149,8 +149,10 @@ function createComponents<M extends RunnableService>(options: ComponentsOptions<
   const health: Health = {
     unreadyReasons: () => readiness.unreadyReasons(),
     untilStarted: (withinMs) => readiness.untilReady(withinMs, started.signal),
-    readinessDetails: async () =>
-      state === 'up' ? { ...(limited && { load: limited.load() }), ...(await service?.readinessDetails?.()) } : {},
+    readinessDetails: async (authorization) =>
+      state === 'up'
+        ? { ...(limited && { load: limited.load() }), ...(await service?.readinessDetails?.(authorization)) }
+        : {},
   };
   const healthForCallers = withCachedReadiness(health, readiness, () => state === 'up');
   let handler: Handler = () => Promise.reject(new Error('the service has not started'));

@@ -26,7 +26,7 @@ export function withHealth(handler: Handler, service: Health): Handler {
     if (isKubelet && (await service.staysReady?.())) return jsonResponse(200, { status: 'ready' });
     await waitIfAsked(service, headers);
     const reasons = await findUnreadyReasons(() => service.unreadyReasons());
-    const more = isKubelet ? {} : await service.readinessDetails?.();
+    const more = isKubelet ? {} : await service.readinessDetails?.(headers['authorization']);
     return reasons.length
       ? jsonResponse(503, { status: 'unready', reasons, ...more })
       : jsonResponse(200, { status: 'ready', ...more });

@@ -1,5 +1,7 @@
+import type { TokenVerifier } from '@tradewind/chassis/auth/token-verifier.ts';
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { HttpClient } from '@tradewind/chassis/http/client.ts';
+import { authenticate } from './authenticate.ts';
 
 export type ServiceReadiness = 'ready' | 'unready' | 'unreachable';
 
@@ -33,6 +35,20 @@ export function createReadinessCheck(services: string[], http: HttpClient, clock
   };
 }
 
+/**
+ * Leaves out why services refuse work, unless the caller is an operator of all tenants. The gateway's readiness is public, and a
+ * code such as `store-behind-log` says that data was lost. A bad token does not fail the probe.
+ */
+export async function limitToCaller(
+  { services, refusals }: Readiness,
+  authorization: string | undefined,
+  tokens: TokenVerifier,
+): Promise<Readiness> {
+  if (!refusals) return { services };
+  const caller = await authenticate(authorization, tokens).catch(() => undefined);
+  return caller?.role === 'operator' && caller.tenant === undefined ? { services, refusals } : { services };
+}
+
 async function checkReadiness(
   http: HttpClient,
   service: string,
@@ -48,7 +64,7 @@ async function checkReadiness(
   }
 }
 
-/** Takes only the code from each reason, since the gateway's readiness is public. */
+/** Takes only the code from each reason, since an incident names each code once for all services. */
 function readCodes(body: unknown): string[] {
   try {
     const { reasons } = JSON.parse(String(body)) as { reasons: string[] };

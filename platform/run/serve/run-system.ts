@@ -139,7 +139,8 @@ export async function runSystem(options: RunSystemOptions): Promise<RunningSyste
     admin,
     health: {
       unreadyReasons: async () => (supervisor.services ? findUnready(supervisor.services) : [supervisor.hold]),
-      readinessDetails: async () => (await supervisor.services?.gateway.readinessDetails?.()) ?? {},
+      readinessDetails: async (authorization) =>
+        (await supervisor.services?.gateway.readinessDetails?.(authorization)) ?? {},
     },
     tokens,
     database,

@@ -21,6 +21,7 @@ import { assertPortAvailable } from '../os/ports.ts';
 import type { Environment } from '../running-system/local-config.ts';
 import { namesProvider } from './check-variables.ts';
 import { serveSchema, type ServeConfig } from './config.ts';
+import { toPublicHealth } from './public-health.ts';
 import { readSystemConfig, runSystem, type RunningSystem } from './run-system.ts';
 
 /** The event loop is sampled seldom, since an idle process would spend most of its CPU on that. */
@@ -98,7 +99,10 @@ export async function serveSystem(system: System, env: Environment, options: Ser
       clock,
       ...graceOf(databaseWaitOf(config, env), config),
     };
-    const server: ListeningServer = await listen(withHealth(running.handler, health), { ...front, ...options });
+    const server: ListeningServer = await listen(withHealth(running.handler, toPublicHealth(health)), {
+      ...front,
+      ...options,
+    });
     cleanup.defer(() => drain(own, server, config));
     own.state = 'up';
     logger.info({ url: server.url, admin: admin?.url }, 'listening');
@@ -124,7 +128,7 @@ function openTokens(system: System, env: Environment, logger: Logger): TokenVeri
 function healthOf(own: Process): Health {
   return {
     unreadyReasons: async () => (own.state === 'up' && own.running ? own.running.health.unreadyReasons() : [own.state]),
-    readinessDetails: async () => (await own.running?.health.readinessDetails?.()) ?? {},
+    readinessDetails: async (authorization) => (await own.running?.health.readinessDetails?.(authorization)) ?? {},
   };
 }
 
