@@ -46,6 +46,12 @@ The process payments-7d9c5f6b8-xyzzy gives no report: hangs.`,
   expect(formatPlatformSummary({ services: { orders: 'ready' } }, NOW)).toMatch(/\n\nEvery service is ready\.$/);
 });
 
+test('a passive gateway is no trouble', () => {
+  const missing = [{ reason: 'standby', since: '2026-03-01T02:59:20Z' }];
+  const processes = [{ process: 'gateway-2', service: 'gateway', ...idle, ready: false, missing }];
+  expect(formatPlatformSummary({ services: { orders: 'ready' }, processes }, NOW)).toMatch(/Every service is ready\.$/);
+});
+
 test('advice follows the time for which a service has been unready', () => {
   const missing = [{ reason: 'store-behind-log: run tradewind recover', since: '2026-03-01T02:59:20Z' }];
   const processes = [{ process: 'platform', service: 'inventory', ...idle, ready: false, missing }];

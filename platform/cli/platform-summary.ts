@@ -212,9 +212,11 @@ function formatVerdict(summary: PlatformSummary, now: number): string {
 
 function troublesOf(report: ServiceProcessReport): string[] {
   if ('error' in report) return [`The process ${report.process} gives no report: ${report.error}.`];
-  const { process, service, ready, calls, outbox } = report;
+  const { process, service, ready, missing, calls, outbox } = report;
+  // A passive gateway takes no requests, which is as it should be.
+  const isStandby = missing.some(({ reason }) => reason === 'standby');
   const troubles = [
-    ...(ready ? [] : ['is not ready']),
+    ...(ready || isStandby ? [] : ['is not ready']),
     ...calls.flatMap((each) =>
       each.breaker === 'closed' && each.ejected.length === 0 ? [] : `has trouble calling ${each.service}`,
     ),

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import type { SagaList } from '@tradewind/core/sagas/inspection/schemas.ts';
+import { Client } from 'pg';
 import type { Browser, Page } from 'playwright-core';
 import { Bed } from '../bed/bed.ts';
 import { launchBrowser } from '../harness/browser.ts';
@@ -136,6 +137,38 @@ describeWith('chromium', () => {
     await inn.untilState('dead', 'confirmed');
   });
 
+  test('a saga names the paused worker that its child waits for', async () => {
+    await inn.pause('desk.greet');
+    await inn.client.call('/tours', { bookingId: 'alps', roomId: 'hut', guest: 'Grace Hopper' });
+    await visit('/sagas/tour/alps', async (page) => {
+      await shows(page, 'The worker desk.greet was paused');
+      await link(page, 'leg leg-of-alps').waitFor();
+      expect(await inn.project.tradewind('sagas', 'show', 'alps')).toMatch(
+        /^cause +The worker desk.greet was paused.*\nstuck at +its child leg leg-of-alps$/m,
+      );
+      await link(page, 'Open the worker').click();
+      await button(page, 'resume desk.greet').click();
+      await go(page, '#/sagas/tour?state=confirmed');
+      await link(page, 'alps').waitFor();
+    });
+  });
+
+  test("a saga names its child's parked answer, and goes on when that is redriven", async () => {
+    inn.switchOn('smudged');
+    await inn.client.call('/tours', { bookingId: 'fjords', roomId: 'cabin', guest: 'Grace Hopper' });
+    await visit('/sagas/tour/fjords', async (page) => {
+      await shows(page, /desk.leg has \d parked records?/);
+      await shows(page, 'the card is smudged');
+      for (const id of ['fjords', 'leg-of-fjords'])
+        expect(await inn.project.tradewind('sagas', 'show', id)).toMatch(/^cause +desk.leg has.*the card is smudged/m);
+      await link(page, 'Open the parked records').click();
+      inn.switchOff('smudged');
+      await button(page, 'Redrive its key').click();
+      await go(page, '#/sagas/tour?state=confirmed');
+      await link(page, 'fjords').waitFor();
+    });
+  });
+
   test("a route's failed fetch has its cause and a line, and opening its trace makes no failed request", async () => {
     inn.bank.isDown = true;
     const { body } = await inn.client.send<{ instance: string }>('/rates');
@@ -183,6 +216,57 @@ describeWith('chromium', () => {
       await waitUntil('it is at its place', async () => (await page.evaluate('scrollY')) === top, { withinMs: 10_000 });
       expect(top).toBeGreaterThan(0);
       expect(new URL(page.url()).hash).toBe(address);
+    }));
+
+  test('sagas list --newest begins with the newest saga, and its pages skip and repeat none while sagas start', async () => {
+    const list = async (...options: string[]) => {
+      const words = ['sagas', 'list', '--saga', 'booking', '--state', 'all', '--json', ...options];
+      const [page] = [JSON.parse(await inn.project.tradewind(...words)) as SagaList | SagaList[]].flat();
+      return { ids: page!.sagas.map(({ id }) => id), next: page!.nextCursor };
+    };
+    const before = await list('--limit', '100');
+    let page = await list('--newest', '--limit', '15');
+    const ids = [...page.ids];
+    await inn.book('latest');
+    while (page.next) {
+      page = await list('--newest', '--limit', '15', '--cursor', page.next);
+      ids.push(...page.ids);
+    }
+    expect(ids.slice(0, 4)).toEqual(['dead', 'hoarse', 'behind', 'frozen']);
+    expect(ids.toSorted()).toEqual(before.ids.toSorted());
+    await inn.untilState('latest', 'confirmed');
+  });
+
+  test('the sentence about the outage that a saga outlasts is not bold under an outage', async () => {
+    await inn.pause('desk.greet');
+    await inn.book('calm');
+    await visit('/sagas/booking', async (page) => {
+      await shows(page, 'The worker desk.greet was paused');
+      const sentence = page.getByText(/^This saga .*outage/);
+      expect(await sentence.locator('strong, b').count()).toBe(0);
+      expect(await sentence.getAttribute('class')).toBe('quiet');
+      await link(page, 'Open the worker').click();
+      await button(page, 'resume desk.greet').click();
+    });
+    await inn.untilState('calm', 'confirmed');
+  });
+
+  test('a rebuild does not begin at "0 of 0", and counts one row that differs in the singular', () =>
+    visit('/views/desk.stays', async (page) => {
+      // A rebuild knows its total within moments, so the test holds its report at the start.
+      await page.route('**/rebuild?countUpTo=*', async (route) => {
+        const report = (await (await route.fetch()).json()) as object;
+        await route.fulfill({ json: { ...report, state: 'running', records: 0, total: 0 } });
+      });
+      await shows(page, 'It is starting.');
+      expect(await textOf(page)).not.toContain('0 of 0');
+      await page.unrouteAll({ behavior: 'wait' });
+      inn.switchOn('moved-calm');
+      await button(page, 'Rebuild from the log').click();
+      await shows(page, 'They differ in 1 row, such as calm.');
+      inn.switchOff('moved-calm');
+      await answerDialog(page, button(page, 'Discard the candidate'), true);
+      await shows(page, 'discarded');
     }));
 
   test('parked events are grouped by key, a rebuild says that it lacks them, and the retired rows get them too', async () => {
@@ -239,6 +323,10 @@ describeWith('chromium', () => {
       const countRuns = async () => (await inn.client.call<SagaList>('/sagas/audit?state=all')).sagas.length;
       await answerDialog(page, button(page, 'pause desk.yearly'), 'no auditor');
       await shows(page, 'no auditor');
+      expect(await inn.project.judge('status')).toMatch(/^The schedule desk.yearly was paused by .*: no auditor/m);
+      await go(page, '#/map');
+      await row(page, /schedule yearly.*none: it is paused/).waitFor();
+      await link(page, 'Open the schedules').click();
       expect(await inn.project.tradewind('schedules', 'list')).toMatch(
         /^desk.yearly +paused +0 3 29 2 \* .*-02-29T03:00.*no auditor$/m,
       );
@@ -252,6 +340,24 @@ describeWith('chromium', () => {
       expect(await countRuns()).toBe(2);
       await inn.project.tradewind('schedules', 'resume', 'desk.yearly');
       await row(page, /^desk.yearlyrunning/).waitFor();
+    }));
+
+  test('the first page does not say that nothing is wrong while it cannot know', () =>
+    visit('', async (page) => {
+      await shows(page, 'Nothing is wrong.');
+      await page.route('**/api/incidents', (route) => route.abort());
+      await shows(page, 'Asking the services…');
+      await page.unrouteAll();
+      await shows(page, 'Nothing is wrong.');
+      const locker = new Client(inn.system.databaseUrl('desk'));
+      await locker.connect();
+      try {
+        await locker.query('begin; lock table tradewind_desk.timers');
+        await shows(page, /Every service says that it is ready, but GET .* failed/);
+      } finally {
+        await locker.end();
+      }
+      await shows(page, 'Nothing is wrong.');
     }));
 
   test('the pages of incidents, workers, schedules and the search fit a phone', async () => {

@@ -105,6 +105,30 @@ test('a run by hand has one effect for its key, in any process and in the second
   expect([started.length, times()]).toEqual([2, ['00:01:00', '00:01:00']]);
 });
 
+test('a schedule whose code throws for one id is late with that error, until its tick has run', async () => {
+  let isBroken = true;
+  const fee = schedule('fee', {
+    ...forEachPlan,
+    cron: '* * * * *',
+    missed: 'latest',
+    send: bills.Bill,
+    data(tick, { cents }) {
+      if (isBroken) throw new Error('no calendar');
+      return { ...tick, cents };
+    },
+  });
+  const replica = await bed.start(withParts(fee));
+  const readState = async () => (await bed.request(replica, 'GET /schedule-states/bills.fee')).body;
+  await request('POST /open', { planId: 'p1', cents: 700 });
+  await bed.clock.sleep(130_000);
+  expect(await readState()).toMatchObject({
+    late: { since: expect.stringContaining('00:01:00'), error: 'no calendar' },
+  });
+  isBroken = false;
+  await bed.clock.sleep(35_000);
+  expect(await readState()).not.toHaveProperty('late.since');
+});
+
 test('a schedule for each id is run by hand with the data of that id, and only while it runs for it', async () => {
   const declared = withParts(schedule('fee', { ...forEachPlan, every: 'month', missed: 'all', send: bills.Bill }));
   const replica = await bed.start(declared);

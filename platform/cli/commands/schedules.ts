@@ -59,12 +59,12 @@ function list(parent: Command, context: CommandContext): void {
 }
 
 function toRow(
-  { schedule, status, when, zone, key, next, lastRun, paused }: ScheduleReport,
+  { schedule, status, when, zone, key, next, lastRun, paused, late }: ScheduleReport,
   id: string | undefined,
 ): string[] {
   return [
     schedule,
-    status,
+    late ? `late since ${late.since}` : status,
     `${when} (${zone})`,
     next ?? (key !== undefined && id === undefined ? `for each ${key}` : 'none'),
     lastRun?.runId ?? '',

@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals';
 import { findIncidents } from './find.ts';
 import { describeIncident } from './incident.ts';
 import type { Observation, WaitingSagas } from './observation.ts';
+import { observeParts } from './observe.ts';
 
 const NOW = Date.parse('2027-01-03T12:00:00Z');
 const ago = (seconds: number) => new Date(NOW - 1_000 * seconds).toISOString();
@@ -92,4 +93,29 @@ test('a service that refuses work since its database lacks events points to the 
   expect(linesOf({ services: { desk: 'ready', bank: 'unready' }, refusals: { bank: ['store-behind-log'] } })).toEqual([
     'Not ready: bank (store-behind-log). Bring back what a server has lost: tradewind recover',
   ]);
+});
+
+test('a schedule that is paused or late is named, with its reason or its error', () => {
+  const daily = { when: '0 3 * * *', zone: 'UTC', missed: 'all' } as const;
+  const heldSchedules: Observation['heldSchedules'] = [
+    {
+      ...daily,
+      schedule: 'bank.payout',
+      status: 'paused',
+      paused: { by: 'operator:olga', since: ago(60), reason: 'audit' },
+    },
+    { ...daily, schedule: 'bank.fee', status: 'running', late: { since: ago(300), error: 'no calendar' } },
+  ];
+  expect(linesOf({ heldSchedules })).toEqual([
+    expect.stringMatching(/^The schedule bank.payout was paused by operator:olga 60 s ago: audit.*resume bank.payout$/),
+    expect.stringMatching(/^A tick of the schedule bank.fee is 5 min late \(no calendar\)/),
+  ]);
+});
+
+test('parts that do not answer are an incident, unless an outage explains that', async () => {
+  const observed = await observeParts(async () => undefined, { sagas: ['booking'], withWorkers: ['desk'] });
+  expect(linesOf({ ...observed, services: { desk: 'ready' } })).toEqual([
+    expect.stringContaining('GET /sagas/booking and 1 other request failed'),
+  ]);
+  expect(kindsOf({ ...observed, services: { desk: 'unready' } })).toEqual(['service-unready']);
 });

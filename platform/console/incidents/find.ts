@@ -2,7 +2,9 @@ import type { Incident } from './incident.ts';
 import type { Observation } from './observation.ts';
 import { findReaderIncidents } from './of-readers.ts';
 import { addSagas } from './of-sagas.ts';
+import { findScheduleIncidents } from './of-schedules.ts';
 import { findWorkerIncidents } from './of-workers.ts';
+import { counted } from './words.ts';
 
 /**
  * Names each cause of trouble once, with what it holds up. The console's first page and `tradewind status` show this list.
@@ -13,6 +15,7 @@ export function findIncidents(observed: Observation, now: number): Incident[] {
     ...findOutage(observed),
     ...findWorkerIncidents(observed, now),
     ...findReaderIncidents(observed, now),
+    ...findScheduleIncidents(observed, now),
   ];
   return addSagas(causes, observed, now);
 }
@@ -31,7 +34,7 @@ function findOutage(observed: Observation): Incident[] {
   if (services.length === 0)
     return observed.areServersSilent
       ? [{ kind: 'servers-silent', ...about, cause: 'A broker or a database does not answer', cure }]
-      : [];
+      : findSilence(observed);
   const hasLostData = codes.has('store-behind-log') || codes.has('log-behind-store');
   return [
     {
@@ -40,6 +43,27 @@ function findOutage(observed: Observation): Incident[] {
       cause: `Not ready: ${services.join(', ')}`,
       error: [...codes].join(', ') || undefined,
       cure: hasLostData ? { ...cure, advice: 'Bring back what a server has lost', command: 'recover' } : cure,
+    },
+  ];
+}
+
+/** A part that does not answer may hide any other incident, so the list must not look complete. */
+function findSilence({ unanswered = [] }: Observation): Incident[] {
+  const [first, ...others] = unanswered;
+  if (first === undefined) return [];
+  const asked = others.length > 0 ? `${first} and ${counted(others.length, 'other request')}` : first;
+  return [
+    {
+      kind: 'parts-silent',
+      subject: '',
+      services: [],
+      cause: `Every service says that it is ready, but GET ${asked} failed, so other trouble may go unseen`,
+      holdsUp: [],
+      cure: {
+        advice: 'Look for a lock in the database, or for a service that is overloaded',
+        title: 'Open the failed requests',
+        page: { path: ['traces'], query: { show: 'failed' } },
+      },
     },
   ];
 }

@@ -4,6 +4,7 @@
 export const INCIDENT_TITLES = {
   'service-unready': 'service not ready',
   'servers-silent': 'a server is silent',
+  'parts-silent': 'no answer',
   'worker-paused': 'worker paused',
   'provider-down': 'provider down',
   'provider-busy': 'provider busy',
@@ -14,6 +15,8 @@ export const INCIDENT_TITLES = {
   'source-fails': 'source fails',
   'view-stopped': 'view stopped',
   'view-lags': 'view lags',
+  'schedule-paused': 'schedule paused',
+  'schedule-late': 'schedule late',
   'sagas-in-need': 'needs an operator',
   'sagas-wait': 'sagas wait',
   'sagas-timed-out': 'timeouts',
@@ -28,7 +31,7 @@ export interface PageAddress {
 /** One cause of trouble, with what it holds up and its cure. */
 export interface Incident {
   kind: keyof typeof INCIDENT_TITLES;
-  /** The queue, consumer group, view, source or saga that has the trouble. It is empty for services and servers. */
+  /** The queue, consumer group, view, source, schedule or saga that has the trouble. It is empty for services and servers. */
   subject: string;
   /** The services at which the map marks the incident. */
   services: string[];

@@ -1,4 +1,5 @@
 import type { SagaList } from '@tradewind/core/sagas/inspection/schemas.ts';
+import type { ScheduleReport } from '@tradewind/core/schedules/runtime/schemas.ts';
 import type { Gap } from '@tradewind/core/views/life-cycle/gap.ts';
 import type { WorkerReport } from '@tradewind/core/workers/runtime/schemas.ts';
 
@@ -23,6 +24,10 @@ export interface Observation {
   gaps?: (Gap & { view: string })[];
   /** The views and projections with unread records, and the time of the oldest. */
   lagging?: { view: string; behind: number; since: string }[];
+  /** The schedules that are paused or late. */
+  heldSchedules?: ScheduleReport[];
+  /** The paths of the parts that were asked how they stand, and did not tell. */
+  unanswered?: string[];
   sources?: SourceSummary[];
   queues?: { queue: string; dead: number | null }[];
   /** Set if the depths of queues and outboxes cannot be read. */

@@ -1,5 +1,6 @@
 import { fetchLastErrors } from '@tradewind/core/sagas/inspection/last-errors.ts';
 import type { SagaList, SagaSummary } from '@tradewind/core/sagas/inspection/schemas.ts';
+import type { ScheduleReport } from '@tradewind/core/schedules/runtime/schemas.ts';
 import type { ViewStatus } from '@tradewind/core/views/life-cycle/schemas.ts';
 import type { WorkerReport } from '@tradewind/core/workers/runtime/schemas.ts';
 import type { partsIn } from '../system-parts.ts';
@@ -9,24 +10,39 @@ import { firstLineOf } from './words.ts';
 /** Asks the public API as an operator. It resolves with undefined unless the request succeeds, and never rejects. */
 export type Get = <Body>(path: string) => Promise<Body | undefined>;
 
+/** Asks at several paths, and returns the answers that came. */
+type GetEach = <Body>(paths: string[]) => Promise<Body[]>;
+
 type ObservedParts = Partial<
-  Pick<ReturnType<typeof partsIn>, 'sagas' | 'withWorkers' | 'views' | 'projections' | 'groups' | 'sources'>
+  Pick<
+    ReturnType<typeof partsIn>,
+    'sagas' | 'withWorkers' | 'views' | 'projections' | 'groups' | 'sources' | 'schedules'
+  >
 >;
 
 /** The most parked records of a group that are read. */
 const MAX_PARKED = 100;
 
-/** Asks each of these parts how it stands. A part whose service does not answer is left out. */
+/** Asks each of these parts how it stands. A part that does not answer is named in `unanswered`. */
 export async function observeParts(get: Get, parts: ObservedParts): Promise<Omit<Observation, 'queues'>> {
   const { sagas = [], withWorkers = [], views = [], projections = [], groups = [], sources = [] } = parts;
+  const unanswered: string[] = [];
+  const getEach: GetEach = async <Body>(paths: string[]) => {
+    const bodies = await Promise.all(paths.map((path) => get<Body>(path)));
+    unanswered.push(...paths.filter((_, at) => bodies[at] === undefined).map((path) => path.replace(/\?.*/, '')));
+    return bodies.filter((body) => body !== undefined);
+  };
   const observed = await Promise.all([
-    observeSagas(get, sagas),
-    observeWorkers(get, withWorkers),
-    observeViews(get, [...views, ...projections]),
-    observeParked(get, groups),
+    observeSagas(getEach, get, sagas),
+    observeWorkers(getEach, withWorkers),
+    observeViews(getEach, [...views, ...projections]),
+    observeParked(getEach, groups),
+    observeSchedules(getEach, parts.schedules ?? []),
     observeSources(get, sources),
   ]);
-  const fields = observed.flatMap((each) => Object.entries<unknown[]>(each));
+  const fields = [...observed, { unanswered: unanswered.toSorted() }].flatMap((each) =>
+    Object.entries<unknown[]>(each),
+  );
   return Object.fromEntries(fields.filter(([, all]) => all.length > 0));
 }
 
@@ -36,16 +52,8 @@ export function readReadiness(body: unknown): Pick<Observation, 'services' | 're
   return { services, ...(refusals && { refusals }) };
 }
 
-async function getEach<Body>(get: Get, paths: string[]): Promise<Body[]> {
-  const bodies = await Promise.all(paths.map((path) => get<Body>(path)));
-  return bodies.filter((body) => body !== undefined);
-}
-
-async function observeSagas(get: Get, names: string[]) {
-  const lists = await getEach<SagaList>(
-    get,
-    names.map((name) => `/sagas/${name}?needsOperator=true&limit=1`),
-  );
+async function observeSagas(getEach: GetEach, get: Get, names: string[]) {
+  const lists = await getEach<SagaList>(names.map((name) => `/sagas/${name}?needsOperator=true&limit=1`));
   return {
     waiting: lists.flatMap(({ name: saga, service, group, complete, waiting = [] }) =>
       waiting.map((each) => ({ saga, service, group, ...each, ...(!complete && { isLeast: true }) })),
@@ -72,11 +80,8 @@ async function explainNeed(get: Get, saga: SagaSummary): Promise<string> {
   return last ? `${last.step}: ${firstLineOf(last.error)}` : `${saga.needsOperator?.step}: no answer`;
 }
 
-async function observeWorkers(get: Get, services: string[]) {
-  const lists = await getEach<{ workers: WorkerReport[] }>(
-    get,
-    services.map((service) => `/worker-states/${service}`),
-  );
+async function observeWorkers(getEach: GetEach, services: string[]) {
+  const lists = await getEach<{ workers: WorkerReport[] }>(services.map((service) => `/worker-states/${service}`));
   const workers = lists.flatMap((each) => each.workers);
   return {
     heldWorkers: workers.filter(({ status }) => status !== 'running'),
@@ -84,11 +89,8 @@ async function observeWorkers(get: Get, services: string[]) {
   };
 }
 
-async function observeViews(get: Get, names: string[]) {
-  const all = await getEach<ViewStatus>(
-    get,
-    names.map((name) => `/views/${name}?brief=true&dated=true`),
-  );
+async function observeViews(getEach: GetEach, names: string[]) {
+  const all = await getEach<ViewStatus>(names.map((name) => `/views/${name}?brief=true&dated=true`));
   const named = all.map((status) => ({ view: `${status.service}.${status.name}`, ...status }));
   return {
     gaps: named.flatMap(({ view, gaps = [] }) => gaps.map((gap) => ({ view, ...gap }))),
@@ -98,17 +100,19 @@ async function observeViews(get: Get, names: string[]) {
   };
 }
 
+async function observeSchedules(getEach: GetEach, names: string[]) {
+  const all = await getEach<ScheduleReport>(names.map((name) => `/schedule-states/${name}`));
+  return { heldSchedules: all.filter(({ status, late }) => status === 'paused' || late) };
+}
+
 interface ParkedList {
   group: string;
   records: { key: string; reason: string; attempts: number }[];
   complete: boolean;
 }
 
-async function observeParked(get: Get, groups: string[]) {
-  const lists = await getEach<ParkedList>(
-    get,
-    groups.map((group) => `/parked/${group}?state=parked&limit=${MAX_PARKED}`),
-  );
+async function observeParked(getEach: GetEach, groups: string[]) {
+  const lists = await getEach<ParkedList>(groups.map((group) => `/parked/${group}?state=parked&limit=${MAX_PARKED}`));
   const summarize = ({ group, records, complete }: ParkedList) => {
     const { reason } = records.find(({ attempts }) => attempts > 0) ?? {};
     return {

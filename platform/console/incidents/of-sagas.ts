@@ -49,7 +49,8 @@ function findHolder(wait: WaitingSagas, causes: Incident[], now: number) {
 }
 
 function toHeldUp({ saga, step, sagas, isLeast }: WaitingSagas, isCertain: boolean): Incident['holdsUp'][number] {
-  const bound = isCertain || sagas === 1 ? '' : 'up to ';
+  const doubt = isLeast ? 'some of ' : 'at most ';
+  const bound = isCertain || sagas === 1 ? '' : doubt;
   return {
     text: `${bound}${counted(sagas, 'saga', isLeast)} of ${saga} at ${step}`,
     page: { path: ['sagas', saga], query: { state: 'open', step } },

@@ -19,7 +19,9 @@ export function useIncidents(): { incidents: Incident[] | undefined; error: stri
   const { value, error } = usePolled(load, ({ tookMs }) =>
     Math.min(Math.max(EVERY_MS, PAUSE_FACTOR * tookMs), LONGEST_PAUSE_MS),
   );
-  return { incidents: value?.incidents, error };
+  // The last incidents stay through a failure, but an old "Nothing is wrong" would mislead.
+  const isUnknown = error !== undefined && value?.incidents.length === 0;
+  return { incidents: isUnknown ? undefined : value?.incidents, error };
 }
 
 function hrefOf({ path, query }: PageAddress): string {

@@ -41,7 +41,7 @@ export const systemPages: ListedPage[] = [
 // An underscore keeps a path free for a page of the user's.
 export const operationPages: ListedPage[] = [
   { path: '_workers', title: 'Workers', Page: WorkersPage, attention: curedOn('_workers') },
-  { path: '_schedules', title: 'Schedules', Page: SchedulesPage },
+  { path: '_schedules', title: 'Schedules', Page: SchedulesPage, attention: curedOn('_schedules') },
   {
     path: 'queues',
     title: 'Queues',

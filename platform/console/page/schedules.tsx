@@ -86,10 +86,15 @@ function RunLink({ runId, id = '', text = runId }: { runId: string; id: string |
   return <a href={href([SEARCH_PATH, scopedId(tenantOf(id), runId)])}>{text}</a>;
 }
 
-function State({ report: { status, paused } }: { report: ScheduleReport }) {
+function State({ report: { status, paused, late } }: { report: ScheduleReport }) {
   return (
     <>
-      <Badge tone={TONES[status]}>{status}</Badge>
+      {late ? <Badge tone="bad">late</Badge> : <Badge tone={TONES[status]}>{status}</Badge>}
+      {late && (
+        <div class="bad">
+          The tick of {formatTime(late.since)} has not run{late.error ? `: ${late.error}` : '.'}
+        </div>
+      )}
       {paused && (
         <div class="quiet">
           Since {formatTime(paused.since)}, by {describePrincipal(paused.by)}

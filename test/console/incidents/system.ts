@@ -41,6 +41,21 @@ const booking = saga(desk, 'booking', { input: stay, id: 'bookingId', started: d
   .undo(desk.Refund, { done: desk.Refunded, rejected: desk.RefundRefused, timeout: '1s' })
   .step(desk.Greet, { done: desk.Greeted, rejected: desk.Unwelcome, mayStay: true, timeout: '1s', attempts: 1_000 });
 
+const leg = saga(desk, 'leg', { input: stay, id: 'bookingId' })
+  .step(rooms.Hold, { done: rooms.Held, mayStay: true })
+  .step(desk.Greet, {
+    done: desk.Greeted,
+    mayStay: true,
+    data(input) {
+      if (isOn('smudged')) throw new Error('the card is smudged');
+      return input;
+    },
+  });
+
+const tour = saga(desk, 'tour', { input: stay, id: 'bookingId' }).child(leg, {
+  each: (input) => [{ ...input, bookingId: `leg-of-${input.bookingId}` }],
+});
+
 const charge = worker(desk.Charge, {
   retries: { wait: '100ms', maxWait: '1s' },
   run: (data) => fetch(BANK_URL).then(() => desk.Charged(data)),
@@ -67,7 +82,7 @@ const stays = view('stays', {
   on: {
     Requested(_, { bookingId, roomId }) {
       if (isOn('wet')) throw new Error('the <b>book</b> is wet');
-      return { bookingId, roomId, status: 'asked' };
+      return { bookingId, roomId: isOn(`moved-${bookingId}`) ? 'attic' : roomId, status: 'asked' };
     },
     Charged: (row) => row && { ...row, status: 'charged' },
     Greeted: (row) => row && { ...row, status: 'greeted' },
@@ -95,12 +110,17 @@ const rates = route('GET', '/rates', {
 const audit = saga(desk, 'audit', { input: tick, id: 'runId' }).wait('1ms');
 const yearly = schedule('yearly', { cron: '0 3 29 2 *', missed: 'latest', start: audit });
 
-const routes = [post('/bookings', booking), post('/bookings/{bookingId}/cancel', booking.cancel), rates];
+const routes = [
+  post('/bookings', booking),
+  post('/bookings/{bookingId}/cancel', booking.cancel),
+  post('/tours', tour),
+  rates,
+];
 
 /** A hotel in which a test can plant an incident of each kind. */
 export default system('inn', {
   services: [
     service(rooms, [room]),
-    service(desk, [variables, booking, charge, refund, greet, stays, requests, audit, yearly, ...routes]),
+    service(desk, [variables, booking, leg, tour, charge, refund, greet, stays, requests, audit, yearly, ...routes]),
   ],
 });

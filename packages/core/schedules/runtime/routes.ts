@@ -14,7 +14,7 @@ import { readSchedulePause, setSchedulePause } from './pause.ts';
 import { runByHand } from './run-by-hand.ts';
 import type { ScheduleRuns } from './runs.ts';
 import { scheduleReportSchema, scheduleRunSchema, type ScheduleReport } from './schemas.ts';
-import { readTimers } from './stored-timers.ts';
+import { readDueTimers, readTimers } from './stored-timers.ts';
 
 export const scheduleProblems: ProblemKinds = {
   'schedule-not-running': {
@@ -23,6 +23,9 @@ export const scheduleProblems: ProblemKinds = {
     help: 'It is retired, or no event has started it for this id, or its tenant is suspended. `tradewind schedules list` shows which schedules take an id.',
   },
 };
+
+/** Many ticks may be due at one moment, so a tick counts as late only after this time. */
+const LATE_FROM_MS = 60_000;
 
 interface Schedule {
   definition: ScheduleDefinition;
@@ -158,8 +161,18 @@ async function readReport(schedule: Schedule, given?: string): Promise<ScheduleR
     key: each?.key,
     status: retired ? 'retired' : status,
     paused: paused && { ...paused, since: toTime(paused.since) },
+    late: paused || retired ? undefined : await findLateTick(schedule),
     ...ticks,
   };
+}
+
+async function findLateTick({ definition, context, runs }: Schedule): Promise<ScheduleReport['late']> {
+  const now = context.runtime.clock.now();
+  const due = await readDueTimers(context.store, definition.name, now);
+  const late = due.flatMap(({ id, tick = now }) => (now - tick >= LATE_FROM_MS ? { id, tick } : []));
+  for (const { id, tick } of late.toSorted((a, b) => a.tick - b.tick))
+    if (!(await runs.isSuspended(id))) return { since: toTime(tick), error: runs.lastError };
+  return undefined;
 }
 
 async function readTicks(

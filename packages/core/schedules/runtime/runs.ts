@@ -1,4 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
+import { errorWithCauses } from '@tradewind/chassis/error-causes.ts';
+import { withoutTexts } from '@tradewind/chassis/private-texts.ts';
 import { Aggregates, type VersionedState } from '@tradewind/event-store/aggregates.ts';
 import type { AppendEffects, OutgoingTask } from '@tradewind/event-store/port.ts';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
@@ -48,6 +50,8 @@ export class ScheduleRuns {
    */
   #adoptsFrom: number | undefined;
   #hasWarned = false;
+  /** The redacted error of the last run that has failed in this process, until that run succeeds. */
+  #failure: { id: string; error: string } | undefined;
 
   constructor(definition: ScheduleDefinition, context: PartContext) {
     const { each } = (this.#definition = definition);
@@ -94,6 +98,10 @@ export class ScheduleRuns {
 
   async load(id: string): Promise<ScheduleState> {
     return (await this.#states.loadOne(streamOf(this.#definition.name, id), true)).state;
+  }
+
+  get lastError(): string | undefined {
+    return this.#failure?.error;
   }
 
   /** The schedules of a suspended tenant do not tick. A schedule of the whole system belongs to no tenant. */
@@ -235,13 +243,16 @@ export class ScheduleRuns {
   async #run(id: string, running: Running, at: number): Promise<OutgoingTask[]> {
     const { name, each } = this.#definition;
     const tick = { runId: runIdOf(name, each && unscopedId(id), at), at: new Date(at).toISOString() };
-    const { tasks, start } = prepareRun(
-      { definition: this.#definition, context: this.#context, id, running },
-      tick,
-      'tick',
-    );
-    if (start) await start();
-    return tasks;
+    const schedule = { definition: this.#definition, context: this.#context, id, running };
+    try {
+      const { tasks, start } = prepareRun(schedule, tick, 'tick');
+      if (start) await start();
+      if (this.#failure?.id === id) this.#failure = undefined;
+      return tasks;
+    } catch (error) {
+      this.#failure = { id, error: errorWithCauses(withoutTexts(error, running.event?.data)) };
+      throw error;
+    }
   }
 
   async #commit(id: string, before: Loaded, { events = [], tasks, causationid, dueAt }: Commit): Promise<Loaded> {

@@ -14,6 +14,9 @@ export const scheduleReportSchema = z
     next: instant
       .optional()
       .meta({ description: 'The first tick that has not been handled. For a schedule for each id, give `id`.' }),
+    late: z.strictObject({ since: instant, error: z.string().optional() }).optional().meta({
+      description: 'A tick of any id that is over a minute late, and the last error of a tick in this process.',
+    }),
     lastRun: z
       .strictObject({ runId: z.string(), at: instant })
       .optional()

@@ -2,6 +2,7 @@ import { findIncidents } from '@tradewind/console/incidents/find.ts';
 import type { Incident } from '@tradewind/console/incidents/incident.ts';
 import { observeParts, readReadiness } from '@tradewind/console/incidents/observe.ts';
 import { findSagaCause, type SagaCause } from '@tradewind/console/incidents/saga-cause.ts';
+import { serviceOf } from '@tradewind/console/incidents/words.ts';
 import { partsIn } from '@tradewind/console/system-parts.ts';
 import { fetchLastErrors, type LastError } from '@tradewind/core/sagas/inspection/last-errors.ts';
 import type { SagaStory, SagaSummary } from '@tradewind/core/sagas/inspection/schemas.ts';
@@ -89,9 +90,14 @@ export async function withCause(
   if (!story.waits) return story;
   const get = toGet(api);
   const { withWorkers, groups } = partsIn(routes);
+  // The parked answer may be that of a child, which is a saga of the same service.
+  const waitsForChild = story.waits.some((wait) => wait.for === 'child');
+  const concerned = groups.filter((group) =>
+    waitsForChild ? serviceOf(group) === serviceOf(story.group ?? '') : group === story.group,
+  );
   const [readiness, observed] = await Promise.all([
     api.send({ method: 'GET', path: '/health/ready' }).catch(() => undefined),
-    observeParts(get, { withWorkers, groups: groups.filter((group) => group === story.group) }),
+    observeParts(get, { withWorkers, groups: concerned }),
   ]);
   const incidents = findIncidents({ ...(readiness && readReadiness(readiness.body)), ...observed }, Date.now());
   const { incident: cause, lastErrors, child } = await findSagaCause(story, incidents, get);

@@ -32,7 +32,9 @@ export function formatLists(lists: SagaList[], state: string, isFiltered: boolea
   const more = lists.flatMap(({ name, nextCursor }) =>
     nextCursor === undefined
       ? []
-      : [`There may be more than these: raise --limit, or go on with --saga ${name} --cursor ${nextCursor}`],
+      : [
+          `There may be more than these: raise --limit, or keep the options and add --saga ${name} --cursor ${nextCursor}`,
+        ],
   );
   const none =
     state === 'open'
@@ -139,7 +141,7 @@ export function formatStory(story: WithErrors<SagaStory>): string {
 function troubleOf(story: WithErrors<SagaStory>): Record<string, string | undefined> {
   const { lastErrors, cause, child } = story;
   return {
-    cause: cause && describeIncident({ ...cause, error: undefined, holdsUp: [] }),
+    cause: cause && describeIncident({ ...cause, error: lastErrors ? undefined : cause.error, holdsUp: [] }),
     'stuck at': child && `its child ${child.name} ${child.id}`,
     'last error': lastErrors?.map(({ step, error, at }) => `${step} at ${at}: ${error}`).join('; '),
     needs: cause ? undefined : describeNeed(story),

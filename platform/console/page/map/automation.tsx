@@ -39,8 +39,14 @@ export function Automation({ service }: { service?: string }) {
   );
 }
 
-function NextTicks({ of: { when, retired, each }, times = [] }: { of: ScheduleOutline; times: string[] | undefined }) {
+function NextTicks({ of, times = [] }: { of: ScheduleOutline; times: string[] | undefined }) {
+  const { service, name, when, retired, each } = of;
+  const { incidents = [] } = usePlatform();
+  const isPaused = incidents.some(
+    ({ kind, subject }) => kind === 'schedule-paused' && subject === `${service}.${name}`,
+  );
   if (retired) return <>none: it is retired</>;
+  if (isPaused) return <>none: it is paused</>;
   if (when.startsWith('every ')) return <span class="prose">by the start of {each ? 'each id' : 'the schedule'}</span>;
   return (
     <>
