@@ -116,9 +116,9 @@ const manifest = manifestOf(shop);
 const released = shop.services.filter(({ name }) => name in releasedRights);
 
 test('the released services have the released public routes, and besides them only the log, views, corrections and personal data', () => {
-  // `ownShape` matters only to a system with the option `errors`, which the shop has not.
+  // `ownShape` matters only to a system with the option `errors`, which the shop has not. `live` only adds a stream.
   const byOperation = (routes: PublicRoute[]) =>
-    Object.fromEntries(routes.map(({ ownShape: _, ...each }) => [`${each.method} ${each.path}`, each]));
+    Object.fromEntries(routes.map(({ ownShape: _, live: __, ...each }) => [`${each.method} ${each.path}`, each]));
   const routes = manifest.routes.filter(({ service, path }) => service in releasedRights && path !== `/log/${service}`);
   const own = routes.filter(({ path }) => !/^\/(views|parked)\/(notifications|order-history)\./.test(path));
   expect(byOperation(own)).toEqual(byOperation([...releasedRoutes, ...addedRoutes]));
