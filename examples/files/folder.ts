@@ -14,7 +14,7 @@ const CORS = {
   'access-control-allow-headers': '*',
 };
 
-/** Encrypts or decrypts. A fixed counter is safe, since each key has one file that is written once. */
+/** Encrypts or decrypts. A fixed counter is safe, since each key has one file, whose links end when it is removed. */
 const cipherOf = ({ key }: StoredFile) => createCipheriv('aes-256-ctr', Buffer.from(key, 'base64'), Buffer.alloc(16));
 
 /** Keeps the files in a folder, and serves their links on this machine alone. */
@@ -47,7 +47,10 @@ export async function openFolder(root: string): Promise<Bucket> {
     has: async (path) => existsSync(join(root, path)),
     list: async (folder) =>
       (existsSync(join(root, folder)) ? await readdir(join(root, folder)) : []).map((name) => folder + name),
-    remove: (path) => rm(join(root, path), { force: true }),
+    async remove(path) {
+      for (const [name, file] of links) if (file.path === path) links.delete(name);
+      await rm(join(root, path), { force: true });
+    },
     close: () => server.close().closeAllConnections(),
   };
 }

@@ -170,6 +170,7 @@ export function contract<
     questions: byName(questions),
     ...(warnings.length > 0 && { warnings }),
   };
+  for (const command of commands) contractsOfCommands.set(command, declared);
   return declared as ContractOf<S, C, E, Q>;
 }
 
@@ -229,6 +230,13 @@ function toCommand(service: string, name: string, spec: MessageSpec): CommandTyp
   const queue = `${service}.${kebabCase(formerly)}`;
   const make = (data: unknown) => Object.defineProperty(message(data), SERVICE, { value: service });
   return Object.assign(make, message, { kind: 'command' as const, exchange, queue, routingKey });
+}
+
+const contractsOfCommands = new WeakMap<CommandType, Contract>();
+
+/** Returns the contract that declares a command; undefined for a local one. */
+export function contractOf(command: CommandType): Contract | undefined {
+  return contractsOfCommands.get(command);
 }
 
 /** Returns the service whose contract has made a command, since two services may have commands of the same name. */

@@ -58,12 +58,24 @@ export const declaredBugs: Mutant[] = [
     "if (begun) return { type: 'finish', command: begun };",
     '',
   ),
-  inFile('core/commands/runtime/life-cycle.ts')(
-    'compensation-overtakes-call',
-    'a compensation does not wait for a call that runs past its deadline',
-    'if (reading.mayBeRunning)',
-    'if (false)',
-  ),
+  {
+    name: 'compensation-overtakes-call',
+    description: 'a compensation does not wait for a call that runs past its deadline',
+    system: 'test/systems/ferry/system.ts',
+    // Each of these two checks would hold it back.
+    patches: [
+      {
+        file: 'packages/core/commands/runtime/life-cycle.ts',
+        find: 'if (reading.mayBeRunning)',
+        replace: 'if (false)',
+      },
+      {
+        file: 'packages/core/commands/runtime/receipt.ts',
+        find: "if (begun) return { type: 'finish', command: begun };",
+        replace: "if (begun) return { type: 'execute' };",
+      },
+    ],
+  },
   inExecutor(
     'aggregate-version-unchecked',
     "an aggregate's events are appended whatever its version is",

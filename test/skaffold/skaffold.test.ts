@@ -261,12 +261,8 @@ describeWith('helm', () => {
         volumeMounts,
         ...rest
       } = containerOf(developed, name);
-      expect([name, securityContext?.readOnlyRootFilesystem, startupProbe, livenessProbe]).toEqual([
-        name,
-        false,
-        undefined,
-        undefined,
-      ]);
+      expect([name, securityContext?.readOnlyRootFilesystem, startupProbe]).toEqual([name, false, undefined]);
+      expect(livenessProbe).toEqual({ ...containerOf(usual, name).livenessProbe, failureThreshold: 100_000 });
       expect(command).toEqual(
         name === 'console' ? expect.arrayContaining(['platform/kubernetes/restart/main.ts']) : undefined,
       );
@@ -286,7 +282,7 @@ describeWith('helm', () => {
     ]);
     expect([securityContext?.readOnlyRootFilesystem, livenessProbe]).toEqual([false, undefined]);
     expect(findManifest(manifests, 'ResilientService', 'orders').spec).toHaveProperty('signals');
-    expect(findManifest(manifests, 'ResilientService', 'customers').spec).toHaveProperty('health.path');
+    expect(findManifest(manifests, 'ResilientService', 'customers').spec).toHaveProperty('health');
     expect(findManifest(manifests, 'Deployment', 'customers').spec).toMatchObject({ replicas: 3 });
     expect(containerOf(manifests, 'orders').env?.map(({ name }) => name)).toContain('OTEL_EXPORTER_OTLP_ENDPOINT');
   });

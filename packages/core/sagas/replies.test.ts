@@ -281,3 +281,17 @@ test('`given` plays replies', () => {
   second.whenReplied(taken, { from: 'di' }).thenConfirmed();
   expect(() => second.whenReplied(taken, { from: 'cy' })).toThrow('does not wait for this reply');
 });
+
+test('`asked` may not copy a personal value into a field without a mark', () => {
+  const about = z.object({ orderId: id });
+  const desk = contract('desk', { events: { Offered: about.extend({ note: z.string() }), Taken: about } });
+  const input = about.extend({ customerId: id, address: personal(z.string(), { subject: 'customerId' }) });
+  const order = saga(desk, 'order', { input, id: 'orderId' }).waitForReply(desk.Taken, {
+    from: () => 'cy',
+    asked: ({ orderId, address }) => desk.Offered({ orderId, note: `to ${address}` }),
+    timeout: '1m',
+  });
+  expect(() => given(order, { orderId: 'o1', customerId: 'ada', address: 'Elm Street 3' }).thenAsks('cy')).toThrow(
+    'note of desk.Offered has a personal value',
+  );
+});

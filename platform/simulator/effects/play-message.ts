@@ -1,13 +1,13 @@
 import { inTenant } from '@tradewind/chassis/tenant.ts';
 import { part as handWritten } from '@tradewind/core/parts/custom.ts';
-import { checkMadeData } from '@tradewind/core/parts/own-events.ts';
+import { checkEvents, checkMadeData } from '@tradewind/core/parts/own-events.ts';
 import type { Part, PartContext } from '@tradewind/core/parts/part.ts';
 import { isReaction, type ReactionDefinition } from '@tradewind/core/reactions/reaction.ts';
 import { perform } from '@tradewind/core/workers/runtime/create.ts';
 import { readReport } from '@tradewind/core/workers/runtime/reports.ts';
 import type { WorkerPart } from '@tradewind/core/workers/worker.ts';
 import { isAggregate } from '@tradewind/core/aggregates/aggregate.ts';
-import type { CommandType, EventType, Named } from '@tradewind/messages/contract.ts';
+import { contractOf, type CommandType, type EventType, type Named } from '@tradewind/messages/contract.ts';
 import { Refusal } from '@tradewind/messages/decider.ts';
 import { show, Story } from '@tradewind/simulation/given/story.ts';
 import { BEGINNING } from '@tradewind/simulation/given/time.ts';
@@ -64,7 +64,7 @@ async function callWorker(
   data: unknown,
   { story, around, options }: { story: Story; around: Surroundings; options: CallOptions },
 ): Promise<Effects> {
-  const { name, definition } = worker.declaredIn(SERVICE);
+  const { name, definition, command } = worker.declaredIn(SERVICE);
   const { key = 'given', undoes, tenant, times = 1 } = options;
   const uses = [...(definition.uses ?? []), ...(definition.transaction ? [definition.transaction] : [])];
   const created = Promise.withResolvers<PartContext>();
@@ -91,11 +91,18 @@ async function callWorker(
       throw refusal;
     }
     const report = readReport(name, definition, result)?.command;
-    if (!report) return new Effects(story, { events: [result ?? []].flat() as Named[], use });
+    if (!report) return new Effects(story, { events: checkedEvents(command, result), use });
     const commands = uses.filter(isAggregate).flatMap((each) => each.commands);
     const sent = commands
       .filter(({ type }) => type === report.type)
       .map((each) => ({ ...report, definition: each.definition }));
     return new Effects(story, { sent: sent.slice(0, 1), use });
   });
+}
+
+/** The runtime makes a dead letter of a command whose answer breaks its schema, so a test must not pass with one. */
+function checkedEvents(command: CommandType, result: unknown): Named[] {
+  const events = [result ?? []].flat() as Named[];
+  const contract = contractOf(command);
+  return contract ? checkEvents(contract, events) : events;
 }

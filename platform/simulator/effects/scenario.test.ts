@@ -40,6 +40,11 @@ describe('a worker', () => {
     expect([...done.use(bank).charges]).toEqual([['k1', 105]]);
   });
 
+  test('fails if its answer breaks its schema', async () => {
+    const wrong = worker(till.Charge, { run: (data) => till.Charged({ ...data, cents: 0.5 }) });
+    await expect(given(wrong).when(till.Charge(first))).rejects.toThrow('cents');
+  });
+
   test('gets other settings and another adapter', async () => {
     const refused = await withFee.using(limits, { MOST_CENTS: 99 }).when(till.Charge(first));
     expect(() => refused.thenRefused('too-much').thenEvents()).toThrow('the refusal too-much: That is too much.');

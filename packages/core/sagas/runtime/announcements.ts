@@ -1,5 +1,6 @@
 import type { Named } from '@tradewind/messages/contract.ts';
-import { checkEvents, type Decided } from '../../parts/own-events.ts';
+import { checkEvents, eventTypeOf, type Decided } from '../../parts/own-events.ts';
+import { checkNoCopy } from '../../privacy/unmarked-copies.ts';
 import type { SagaDefinition } from '../definition.ts';
 import type { EngineEvent } from '../domain/events.ts';
 import { evolve, underway, type SagaState, type Underway } from '../domain/state.ts';
@@ -43,6 +44,13 @@ function announcedFor(definition: SagaDefinition, saga: Underway, { type, data }
   const step = findStep(definition.steps, data.step);
   if (step?.kind !== 'reply' || !step.asked) return [];
   const { input, answers, occasion, sources } = known.forData(saga, data.step);
-  const made = step.asked(input, answers, { ...occasion, from: data.from, dueAt: data.dueAt });
-  return checkEvents(definition.contract, made as Decided<Named>, sources);
+  const { asked } = step;
+  const { contract } = definition;
+  const make = (given: unknown) =>
+    asked(given, answers, { ...occasion, from: data.from, dueAt: data.dueAt }) as Decided<Named>;
+  const typed = (decided: Decided<Named>) =>
+    [decided ?? []].flat().map((event) => ({ message: eventTypeOf(contract, event), data: event.data }));
+  const events = checkEvents(contract, make(input), sources);
+  checkNoCopy({ message: definition.input, data: input }, typed(events), (other) => typed(make(other)));
+  return events;
 }
