@@ -170,7 +170,7 @@ export function contract<
     questions: byName(questions),
     ...(warnings.length > 0 && { warnings }),
   };
-  for (const command of commands) contractsOfCommands.set(command, declared);
+  commands.forEach((command) => contractsOfCommands.set(command, declared));
   return declared as ContractOf<S, C, E, Q>;
 }
 
