@@ -51,6 +51,17 @@ describeWith('helm', () => {
     expect(specOf('CronJob', 'ledger').initContainers).toEqual([proxy]);
   });
 
+  test('helm test asks the services and the ledger, also where the ledger has a schedule', () => {
+    const tests = renderManifests([], '--skip-tests=false', '--set=ledger.schedule=@hourly').filter(
+      ({ metadata }) => metadata.annotations?.['helm.sh/hook'] === 'test',
+    );
+    expect(tests.map((each) => podOf(each)!.spec.containers[0]!.args?.slice(1).join(' ')).sort()).toEqual([
+      'ledger check --allow-in-flight',
+      'status',
+    ]);
+    expect(JSON.stringify(tests)).not.toContain('TRADEWIND_BREACH_PORT');
+  });
+
   test("the values change a probe's timings, and the disruption budget", () => {
     const manifests = render({
       'orders.probes.startup.failureThreshold': 300,

@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (fb13218e). Put your changes into a file of values.
+# Written by `tradewind generate` (abacb38c). Put your changes into a file of values.
 
 # -- The only entry for clients. It also serves the console, which hands an operator's token to whoever may forward a port: set `settings.CONSOLE_URL` to "" in production. This and the following services take the values of charts/service.
 # @default -- its dependencies
@@ -111,6 +111,7 @@ ledger:
   workload: CronJob
   args: [platform/cli/main.ts, ledger, check]
   scheduledArgs: [--allow-in-flight]
+  test: { enabled: true, args: [ --allow-in-flight ] }
   checksLedger: true
   databases:
     CUSTOMERS_DATABASE_URL: customers
@@ -136,6 +137,7 @@ operator:
   image: { repository: tradewind/platform }
   workload: CronJob
   args: [platform/cli/main.ts, status]
+  test: { enabled: true }
   users: { postgres: ledger }
   databases:
     CUSTOMERS_DATABASE_URL: customers
@@ -228,6 +230,7 @@ oneDatabaseLedger:
   workload: CronJob
   args: [platform/cli/main.ts, ledger, check]
   scheduledArgs: [--allow-in-flight]
+  test: { enabled: true, args: [ --allow-in-flight ] }
   image: { repository: tradewind/platform }
   settings: { TOPOLOGY: database }
   secrets:

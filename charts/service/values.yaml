@@ -8,6 +8,11 @@ workload: Deployment
 schedule: ""
 # -- Added to `args` where there is a `schedule`.
 scheduledArgs: []
+test:
+  # -- For a `CronJob`: whether `helm test` runs one of its Jobs.
+  enabled: false
+  # -- Added to `args` in that Job.
+  args: []
 # -- Seconds after which a Job of a `CronJob` is stopped.
 deadlineSeconds: 3600
 storage:
@@ -242,7 +247,7 @@ drain:
   stopWithinMs: 25000
 
 migration:
-  # -- Whether a Job changes the schema of the database after an installation and before an upgrade.
+  # -- Whether a Job changes the schema of the database after an installation, and before an upgrade that changes the service's image.
   enabled: false
   # -- Arguments of the image for the migration Job; default: `services/NAME/migrate/main.ts`.
   args: []

@@ -38,7 +38,9 @@ export function runHelm(
 ): { ok: boolean; out: string; complaint: string } {
   const folder = chartFolder('platform');
   const values = files.flatMap((file) => ['--values', path.join(folder, file)]);
-  const args = command === 'template' ? ['tradewind', folder, '--namespace', 'tradewind'] : [folder, '--strict'];
+  // An installation has no Jobs of `helm test`.
+  const args =
+    command === 'template' ? ['tradewind', folder, '--namespace', 'tradewind', '--skip-tests'] : [folder, '--strict'];
   const { status, stdout, stderr } = spawnSync('helm', [command, ...args, ...KUBERNETES, ...values, ...more], {
     encoding: 'utf8',
     maxBuffer: 64_000_000,

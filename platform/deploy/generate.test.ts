@@ -166,7 +166,14 @@ describeWith('helm', () => {
       execFileSync('helm', args, { encoding: 'utf8', stdio: 'pipe', maxBuffer: 64_000_000 });
     const values = ['deploy/values.yaml', ...profiles.map((name) => `deploy/chart/values-${name}.yaml`)];
     return parseManifests(
-      helm('template', 'sample', chart, ...KUBERNETES, ...values.flatMap((file) => ['--values', folder.at(file)])),
+      helm(
+        'template',
+        'sample',
+        chart,
+        '--skip-tests',
+        ...KUBERNETES,
+        ...values.flatMap((file) => ['--values', folder.at(file)]),
+      ),
     );
   }
   const namesOf = (manifests: Manifest[], kind: string) =>

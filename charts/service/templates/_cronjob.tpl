@@ -5,6 +5,29 @@
 {{- end }}
 
 {{- define "service.cronJob" }}
+{{- include "service.cronJobItself" . }}
+{{- if .Values.test.enabled }}
+---
+{{- include "service.testJob" . }}
+{{- end }}
+{{- end }}
+
+{{/* The Job that `helm test` runs. It is that of the CronJob without a schedule, so it ends with its verdict. */}}
+{{- define "service.testJob" }}
+{{- $values := merge (dict "args" (concat .Values.args .Values.test.args)) (omit .Values "schedule") }}
+{{- $cronJob := include "service.cronJobItself" (set (omit . "Values") "Values" $values) | fromYaml }}
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: {{ include "service.name" . }}-test
+  labels: {{- include "service.labels" . | nindent 4 }}
+  annotations:
+    helm.sh/hook: test
+    helm.sh/hook-delete-policy: before-hook-creation
+spec: {{- toYaml $cronJob.spec.jobTemplate.spec | nindent 2 }}
+{{- end }}
+
+{{- define "service.cronJobItself" }}
 # Without a schedule the CronJob is suspended, and serves as a template for `kubectl create job --from=cronjob/NAME` and the command
 # line.
 apiVersion: batch/v1

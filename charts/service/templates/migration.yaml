@@ -1,4 +1,8 @@
-{{- if and .Values.migration.enabled (include "service.migrates" .) }}
+{{- /* The image has the migrations, so one that already runs has nothing to add. */}}
+{{- $running := lookup "apps/v1" "Deployment" .Release.Namespace (include "service.name" .) | default dict }}
+{{- $images := list }}
+{{- range dig "spec" "template" "spec" "containers" list $running }}{{ $images = append $images .image }}{{ end }}
+{{- if and .Values.migration.enabled (include "service.migrates" .) (not (has (include "service.image" .) $images)) }}
 # The service would also migrate its schema when it starts. This Job does it before an upgrade's first new pod, and shows the result.
 apiVersion: batch/v1
 kind: Job

@@ -68,6 +68,7 @@ async function install(): Promise<void> {
       await clone.run(
         helm,
         'template',
+        '--skip-tests',
         'tickets',
         'deploy/chart',
         '--namespace',

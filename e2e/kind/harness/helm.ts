@@ -74,7 +74,7 @@ export async function installOperator(cluster: Cluster, image: string, more = {}
  */
 export async function template(cluster: Cluster, file: string): Promise<string> {
   await helm(cluster, ['dependency', 'build', CHART]);
-  return helm(cluster, ['template', RELEASE, CHART, '--validate', '--values', path.join(CHART, file)]);
+  return helm(cluster, ['template', RELEASE, CHART, '--skip-tests', '--validate', '--values', path.join(CHART, file)]);
 }
 
 /**

@@ -79,6 +79,7 @@ function valuesOf(project: Project, { kind, image }: Workload): Values {
         workload: 'CronJob',
         ...run('ledger', 'check'),
         scheduledArgs: ['--allow-in-flight'],
+        test: { enabled: true, args: ['--allow-in-flight'] },
         ...shared,
       }
     : {

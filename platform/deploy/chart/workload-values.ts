@@ -159,6 +159,7 @@ function toolValues(project: Project): Record<string, Values> {
       workload: 'CronJob',
       args: ['platform/cli/main.ts', 'ledger', 'check'],
       scheduledArgs: ['--allow-in-flight'],
+      test: { enabled: true, args: ['--allow-in-flight'] },
       checksLedger: true,
       ...reader,
       settings: { TOPOLOGY: 'environment', ...brokers },
@@ -167,6 +168,7 @@ function toolValues(project: Project): Record<string, Values> {
     operator: {
       workload: 'CronJob',
       args: ['platform/cli/main.ts', 'status'],
+      test: { enabled: true },
       users: { postgres: 'ledger' },
       ...reader,
       ...issuer,
