@@ -43,7 +43,7 @@ up: cluster addons images install ## run the example shop and its operator on Ku
 	  '  npx tradewind --topology kind status' '  make demo TOPOLOGY=kind'
 	@echo 'services/shop/docs/tour.md has three things to watch in Grafana.'
 
-tour: ## show load balancing, a failure and scaling in Grafana, after `make up` or `skaffold dev`: services/shop/docs/tour.md (STEP=balancing|failure|scaling CLUSTER=name)
+tour: ## show failover, load balancing, the circuit breaker and more, after `make up` or `skaffold dev`: services/shop/docs/tour.md (STEP=name, or none for the list; CLUSTER=name)
 	@./scripts/install production
 	@$(NODE) services/shop/tour/main.ts $(STEP)
 

@@ -20,7 +20,7 @@ resilience:
       signals: [{ kafkaLag: { group: order-history.view.audit-trail.v1, perReplica: 200 } }]
 
 # With a scrape every 5 s, the dashboards show a failure soon. All services need it, since the dashboards use the longest interval.
-gateway: { monitor: &often { interval: 5s } }
+gateway: { monitor: &often { interval: 5s }, replicas: 2, activePassive: true, resources: { requests: { cpu: 50m } } }
 customers: { monitor: *often, replicas: 3 }
 # The CPU requests are lower than the chart's, so that one node with two cores has room for each pod that the operator may add.
 orders: { monitor: *often, replicas: null, resources: { requests: { cpu: 100m } } }

@@ -67,7 +67,7 @@ export const readModels = dashboard({
       {
         title: 'Events',
         about:
-          'Events a second that each view has applied, skipped since it has no handler, or known as duplicates. Duplicates come after a crash or a move of partitions.',
+          'Events a second that each view has applied, skipped since it has no handler, known as duplicates, or rebuilt. Duplicates come after a crash or a move of partitions.',
         unit: 'ops',
         queries: {
           '{{view}} {{outcome}}': `sum by (view, outcome) (${rate('view_events_total')})`,

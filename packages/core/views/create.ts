@@ -34,6 +34,7 @@ export function createView(view: View, context: PartContext): CreatedPart<ViewRe
     staleness: viewMetrics.trackStaleness(name),
     turns: new KeyedQueue(),
     personal: fold.personal.length > 0 ? context.personal : undefined,
+    onRebuilt: ({ count }) => viewMetrics.rebuilt(name, count),
     onFolded(folded, findRecord) {
       viewMetrics.folded(name, folded);
       observeDurations(folded.rows, findRecord);

@@ -30,7 +30,7 @@ export class ViewMetrics {
     this.#registry = metrics;
     this.#events = new Counter({
       name: 'view_events_total',
-      help: 'Records that the live generation of a view took: applied, skipped without a handler, or a duplicate.',
+      help: 'Records that a view took: applied, skipped without a handler, a duplicate, or rebuilt into a new generation.',
       labelNames: ['view', 'outcome'],
       registers: [metrics],
     });
@@ -78,7 +78,7 @@ export class ViewMetrics {
 
   add(view: string, read: () => Promise<Built>): void {
     this.#generations.set(view, readForGauges({ clock: this.#clock, metrics: this.#registry }, 'views', read));
-    for (const outcome of ['applied', 'skipped', 'duplicate']) this.#events.inc({ view, outcome }, 0);
+    for (const outcome of ['applied', 'skipped', 'duplicate', 'rebuilt']) this.#events.inc({ view, outcome }, 0);
     for (const outcome of ['arrived', 'behind']) this.#waits.inc({ view, outcome }, 0);
     this.#waitSeconds.zero({ view });
   }
@@ -94,6 +94,10 @@ export class ViewMetrics {
     this.#events.inc({ view, outcome: 'applied' }, applied);
     this.#events.inc({ view, outcome: 'skipped' }, count - applied - duplicates);
     this.#events.inc({ view, outcome: 'duplicate' }, duplicates);
+  }
+
+  rebuilt(view: string, count: number): void {
+    this.#events.inc({ view, outcome: 'rebuilt' }, count);
   }
 
   waited(view: string, outcome: 'arrived' | 'behind', ms: number): void {

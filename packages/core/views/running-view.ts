@@ -10,6 +10,8 @@ import type { ViewStore } from './store/port.ts';
 
 /** The state of a view in one process, shared by its consumer and its rebuilds. */
 export interface RunningView extends WriterParts {
+  /** Called after each commit of a generation that is being built. */
+  onRebuilt(folded: { count: number }): void;
   view: Pick<
     View,
     'kind' | 'revision' | 'declaredAt' | 'name' | 'storedAs' | 'version' | 'by' | 'indexes' | 'columns' | 'fold' | 'row'

@@ -1,15 +1,16 @@
 import { kubectlJson, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
 
+/** k8s/values/tour.yaml gives this service three replicas. */
+export const REPLICATED = 'customers';
+
 /** A ready pod that a Service sends requests to. */
 export interface Replica {
   pod: string;
-  address: string;
   node: string;
 }
 
 interface EndpointSlice {
-  endpoints:
-    { addresses: [string]; conditions: { ready?: boolean }; nodeName: string; targetRef: { name: string } }[] | null;
+  endpoints: { conditions: { ready?: boolean }; nodeName: string; targetRef: { name: string } }[] | null;
 }
 
 /** Returns the replicas that are in the traffic of a service. */
@@ -19,7 +20,14 @@ export async function replicasOf(cluster: Cluster, service: string): Promise<Rep
   return items
     .flatMap(({ endpoints }) => endpoints ?? [])
     .filter(({ conditions }) => conditions.ready)
-    .map(({ addresses: [address], nodeName, targetRef }) => ({ pod: targetRef.name, address, node: nodeName }));
+    .map(({ nodeName, targetRef }) => ({ pod: targetRef.name, node: nodeName }));
+}
+
+/** @throws Error in one line if the service has none */
+export async function someReplicaOf(cluster: Cluster, service: string): Promise<Replica> {
+  const [replica] = await replicasOf(cluster, service);
+  if (!replica) throw new Error(`${service} has no ready replica: see kubectl get pods`);
+  return replica;
 }
 
 /** The operator's view of a service that it scales. */

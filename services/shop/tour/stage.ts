@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { progressBlocks, type Progress } from '@tradewind/client/progress.ts';
 import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
+import type { Prometheus } from './graphs/prometheus.ts';
 import type { Traffic } from './traffic.ts';
 
 const LOOK_EVERY_MS = 2_000;
@@ -8,6 +9,7 @@ const LOOK_EVERY_MS = 2_000;
 /** The cluster, traffic and output that a step of the tour works with. */
 export interface Stage {
   cluster: Cluster;
+  prometheus: Prometheus;
   traffic: Traffic;
   progress: Progress;
   /** Aborted by Ctrl-C. */
@@ -48,4 +50,11 @@ export async function watch(
     }
     await sleep(LOOK_EVERY_MS, undefined, { signal });
   }
+}
+
+/** Lets some seconds pass, and shows the orders that are accepted meanwhile. */
+export async function pass(stage: Stage, title: string, seconds: number): Promise<void> {
+  await watch(stage, { title, seconds }, async () => ({
+    text: `${stage.traffic.acknowledged.length} orders accepted`,
+  }));
 }

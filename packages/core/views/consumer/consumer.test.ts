@@ -33,7 +33,7 @@ async function setUp(charges: number[], streams = ['a']) {
   const consumer = () => {
     const runtime = { clock, random: seededRandom(1), logger: pino({ level: 'silent' }), metrics: new Registry() };
     const parking = new Parking({ lot, group: 'group', key: parkingKey, ...runtime });
-    const own = { runtime, parking, turns: new KeyedQueue(), onFolded: undefined };
+    const own = { runtime, parking, turns: new KeyedQueue(), onFolded: undefined, onRebuilt: () => undefined };
     const live = new LiveConsumer({
       view,
       service: 'desk',

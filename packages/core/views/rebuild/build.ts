@@ -39,7 +39,7 @@ export class Build {
 
   /** @param signal ends the attempt between two batches. */
   constructor(running: RunningView, holder: string, signal: AbortSignal) {
-    this.#running = { ...running, onFolded: undefined };
+    this.#running = { ...running, onFolded: running.onRebuilt };
     this.#holder = holder;
     this.#signal = signal;
     this.#history = running.expiries && new HistoryReader(running.log, running.view.fold.topics);

@@ -1,5 +1,5 @@
 import { kubectl, kubectlJson, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
-import { replicasOf } from './replicas.ts';
+import { replicasOf } from '../replicas.ts';
 
 interface Pod {
   metadata: { name: string };
