@@ -84,11 +84,7 @@ export async function findTraces(origin: string, histogram: string): Promise<str
 }
 
 /** Runs a query as `Prometheus.query` does, against any Prometheus. */
-export async function askPrometheus(
-  origin: string,
-  expression: string,
-  seconds: number | undefined,
-): Promise<Series[]> {
+async function askPrometheus(origin: string, expression: string, seconds: number | undefined): Promise<Series[]> {
   const now = Date.now() / 1_000;
   const query = expression.replaceAll('$__rate_interval', `${RATE_S}s`).replaceAll(/\$(namespace|called)/g, '.*');
   const range: Record<string, string> =
