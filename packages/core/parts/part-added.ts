@@ -18,6 +18,10 @@ export const added = z.object({
   reads: reading.optional().meta({ description: 'What the part reads. Each change of that adds such an event.' }),
   sends: sending.optional().meta({ description: 'What a reaction sends. Each change of that adds such an event too.' }),
   skipsNothing: z.boolean().optional().meta({ description: 'Whether the part acts on events of any time.' }),
+  ends: z
+    .array(z.int())
+    .optional()
+    .meta({ description: "The next offset of each partition of the event's topic, then." }),
   ranBefore: z.boolean().optional().meta({ description: 'Whether the part has run without noting its first start.' }),
 });
 

@@ -4525,6 +4525,7 @@ declare module 'tradewind/internal/core/sagas/runtime/arguments.ts' {
 }
 
 declare module 'tradewind/internal/core/sagas/runtime/beginnings.ts' {
+  import type { LogRecord } from 'tradewind/log/port.ts';
   import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
   import type { PartContext } from 'tradewind/internal/core/parts/part.ts';
   import type { SagaDefinition } from 'tradewind/internal/core/sagas/definition.ts';
@@ -4537,9 +4538,9 @@ declare module 'tradewind/internal/core/sagas/runtime/beginnings.ts' {
     start(context: PartContext): Promise<void>;
     /**
      * Whether an event is recent enough to start a saga. It is valid after `start`.
-     * @param at when the log got the event.
+     * @param place says where and when the log got the event.
      */
-    counts(envelope: Envelope, at?: number): boolean;
+    counts(envelope: Envelope, place?: Partial<LogRecord>): boolean;
     /** Returns those of these events that may start a saga, for a process that does not run the saga. */
     since(events: Envelope[]): Promise<Envelope[]>;
   }
@@ -4823,6 +4824,7 @@ declare module 'tradewind/internal/core/sagas/runtime/saga-timers.ts' {
 declare module 'tradewind/internal/core/sagas/runtime/sagas.ts' {
   import { type VersionedState } from 'tradewind/event-store/aggregates.ts';
   import { type Timer } from 'tradewind/event-store/port.ts';
+  import type { LogRecord } from 'tradewind/log/port.ts';
   import type { Envelope } from 'tradewind/internal/messages/envelope.ts';
   import type { TakenAttribute } from 'tradewind/internal/core/commands/engine-events.ts';
   import type { Owner } from 'tradewind/internal/core/commands/engine-events.ts';
@@ -4914,9 +4916,9 @@ declare module 'tradewind/internal/core/sagas/runtime/sagas.ts' {
     toSender(mustWait: (event: Envelope) => boolean): Sender;
     /**
      * Handles an event from the log. It takes effect once, however often it is delivered.
-     * @param at when the log got the event.
+     * @param place says where and when the log got the event.
      */
-    handleEvent(envelope: Envelope & TakenAttribute, at?: number): Promise<void>;
+    handleEvent(envelope: Envelope & TakenAttribute, place?: Partial<LogRecord>): Promise<void>;
     /** Whether a due timer would make a step give up while an answer that came in time may be unread. */
     mustHoldBack(timer: Timer, outage?: OwnOutage): Promise<boolean>;
     /**

@@ -1,3 +1,4 @@
+import { logErrors, type PartitionEnds } from '@tradewind/log/port.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import type { EventType } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
@@ -30,4 +31,14 @@ export async function readPastEvents(
 /** Whether a consumer group has read something of an event's topic. */
 export async function hasReadTopicOf(log: PartContext['log'], group: string, event: EventType): Promise<boolean> {
   return (await log.lag(group)).some(({ topic, committed }) => topic === topicOf(event.service) && committed > 0);
+}
+
+/** Reads the ends of a topic. That of an external service does not exist, or is not shown, until that service is deployed. */
+export async function readEnds(log: PartContext['log'], topic: string): Promise<PartitionEnds[]> {
+  try {
+    return await log.ends(topic);
+  } catch (error) {
+    if (logErrors.is(error, 'topic-unknown') || logErrors.is(error, 'log-forbidden')) return [];
+    throw error;
+  }
 }

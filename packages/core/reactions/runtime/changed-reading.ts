@@ -1,15 +1,15 @@
 import type { Reading } from '../../parts/part-added.ts';
-import type { FirstStart } from '../../parts/runtime/first-start.ts';
+import { ALWAYS, type FirstStart, type Since } from '../../parts/runtime/first-start.ts';
 
 /**
- * Returns the time before which a reaction with `from: 'now'` leaves events out: its first start with the event that it
+ * Returns the start before which a reaction with `from: 'now'` leaves events out: its first start with the event that it
  * has now. A reaction that ran without noting its first start had `from: 'beginning'`, so it leaves out nothing.
  */
-export function sinceOf({ starts }: Pick<FirstStart, 'starts'>, { events: [event] }: Reading): number {
+export function sinceOf({ starts }: Pick<FirstStart, 'starts'>, { events: [event] }: Reading): Since {
   const noted = starts.filter(({ reads }) => reads !== undefined);
   const withEvent = noted.find(({ reads }) => reads?.events[0] === event);
   const first = withEvent === noted[0] ? starts[0] : withEvent;
-  return !first || first.ranBefore || first.skipsNothing ? -Infinity : first.at;
+  return !first || first.ranBefore || first.skipsNothing ? ALWAYS : first;
 }
 
 /** Says what a reaction's position in the log keeps it from doing, although its declaration asks for it. */

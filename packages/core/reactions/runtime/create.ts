@@ -16,7 +16,7 @@ import { checkMadeData } from '../../parts/own-events.ts';
 import { storedNameOfEvent, type Reading } from '../../parts/part-added.ts';
 import type { CreatedPart, PartContext } from '../../parts/part.ts';
 import { createEventConsumer } from '../../parts/runtime/event-consumer.ts';
-import { findFirstStart, isSince, LATE_MS, readStarts } from '../../parts/runtime/first-start.ts';
+import { ALWAYS, findFirstStart, isSince, LATE_MS, readStarts, type Since } from '../../parts/runtime/first-start.ts';
 import { LeftOutEvents } from '../../parts/runtime/left-out.ts';
 import { checkNoCopy, type Made } from '../../privacy/unmarked-copies.ts';
 import { isOld, hasExpired } from '../../retention/runtime/late-messages.ts';
@@ -54,7 +54,7 @@ export function createReaction(definition: ReactionDefinition, group: string, co
     const events = await context.personal?.openAll(records.map(({ envelope }) => envelope));
     return records.map((record, at) => ({ ...record, envelope: events?.[at] ?? record.envelope }));
   };
-  let since = -Infinity;
+  let since = ALWAYS;
   const sender = new CommandSender(context, group, { name: command.queue, isShared: !definition.worker });
   const handle = async (envelope: Envelope, record: LogRecord, batch: object) => {
     const made = await toCommand(record);
@@ -78,7 +78,7 @@ export function createReaction(definition: ReactionDefinition, group: string, co
     async findDue(records) {
       const starts = await readStarts(context, group);
       if (starts.length === 0) return [];
-      since = from === 'now' ? sinceOf({ starts }, readingOf(definition)) : -Infinity;
+      since = from === 'now' ? sinceOf({ starts }, readingOf(definition)) : ALWAYS;
       const wanted = records.filter((each) => decoder.find(each.envelope) && wants(each));
       const due = new Map<string, boolean>();
       const kept = new Set(await leftOut.without(wanted.map(({ envelope }) => envelope)));
@@ -192,20 +192,22 @@ function readingOf({ event, from }: ReactionDefinition): Reading {
   return { events: [storedNameOfEvent(event)], from };
 }
 
-/** @returns the time before which events are left out. */
-async function findSince(definition: ReactionDefinition, context: PartContext, group: string): Promise<number> {
+/** @returns the start before which events are left out. */
+async function findSince(definition: ReactionDefinition, context: PartContext, group: string): Promise<Since> {
   const { name, event, from, commandIn, toData } = definition;
   const reads = readingOf(definition);
   const sends = toSending(commandIn(context.contract.service), toData);
   await checkRename(definition, context, group);
   const skipsNothing = await checkPast(definition, context, group);
-  const found = await findFirstStart(context, group, { reads, sends, ...(skipsNothing && { skipsNothing }) });
+  const topic = topicOf(event.service);
+  const declared = { reads, sends, ...(skipsNothing && { skipsNothing }), ...(from === 'now' && { topic }) };
+  const found = await findFirstStart(context, group, declared);
   const overruled = findOverruled(name, found, reads);
   if (overruled) context.runtime.logger.warn({ code: 'declaration-doubtful' }, overruled);
-  if (from === 'beginning') return -Infinity;
+  if (from === 'beginning') return ALWAYS;
   const since = sinceOf(found, reads);
   // The seek only saves reading: if it fails, the consumer leaves out the old events one by one.
-  if (found.isNow && since > -Infinity)
-    await context.log.seek(group, topicOf(event.service), { time: since - LATE_MS }).catch(() => undefined);
+  if (found.isNow && since !== ALWAYS)
+    await context.log.seek(group, topic, { time: since.at - LATE_MS }).catch(() => undefined);
   return since;
 }

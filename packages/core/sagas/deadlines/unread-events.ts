@@ -1,7 +1,8 @@
 import { partitionName } from '@tradewind/log/group/store.ts';
-import { logErrors, type PartitionEnds } from '@tradewind/log/port.ts';
+import type { PartitionEnds } from '@tradewind/log/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import type { PartContext } from '../../parts/part.ts';
+import { readEnds } from '../../parts/runtime/past-events.ts';
 import type { Addressee } from '../runtime/inputs.ts';
 
 const PAGE = 500;
@@ -52,7 +53,7 @@ export class UnreadEvents {
     const positions = new Map((await context.log.lag(group)).map((each) => [partitionName(each), each.committed]));
     const read = async (topic: string) => {
       const tails: { found: Found[]; isWhole: boolean }[] = [];
-      for (const ends of await context.log.ends(topic).catch(noneIfAbsent))
+      for (const ends of await readEnds(context.log, topic))
         tails.push(await this.#readTail(topic, ends, positions.get(partitionName({ topic, ...ends }))));
       return tails;
     };
@@ -102,10 +103,4 @@ export class UnreadEvents {
   #findIn(envelope: Envelope): Found[] {
     return this.#parts.sagasOf(envelope).map((each) => ({ ...each, at: Date.parse(envelope.time) }));
   }
-}
-
-/** The topic of an external service does not exist, or is not shown, until that service is deployed. */
-function noneIfAbsent(error: unknown): PartitionEnds[] {
-  if (logErrors.is(error, 'topic-unknown') || logErrors.is(error, 'log-forbidden')) return [];
-  throw error;
 }

@@ -1,10 +1,19 @@
+import type { LogRecord } from '@tradewind/log/port.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { parseWireType } from '@tradewind/messages/codec.ts';
 import type { EventType } from '@tradewind/messages/contract.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
+import { topicOf } from '@tradewind/messages/names.ts';
 import { storedNameOfEvent } from '../../parts/part-added.ts';
 import type { PartContext } from '../../parts/part.ts';
-import { findFirstStart, isSince, readStarts, type Start } from '../../parts/runtime/first-start.ts';
+import {
+  ALWAYS,
+  findFirstStart,
+  isSince,
+  readStarts,
+  type Since,
+  type Start,
+} from '../../parts/runtime/first-start.ts';
 import { hasReadTopicOf, readPastEvents } from '../../parts/runtime/past-events.ts';
 import { toStreamId } from '../../parts/stream-id.ts';
 import type { SagaDefinition, Trigger } from '../definition.ts';
@@ -20,8 +29,8 @@ export class Beginnings {
   readonly #context: Pick<PartContext, 'store' | 'log'>;
   /** The triggers that may skip events. */
   readonly #triggers: StartTrigger[];
-  /** The time before which events start no saga, by their wire type. */
-  readonly #since = new Map<string, number>();
+  /** The start before which events start no saga, by their wire type. */
+  readonly #since = new Map<string, Since>();
 
   constructor(definition: SagaDefinition, inputs: SagaInputs, context: Pick<PartContext, 'store' | 'log'>) {
     this.#definition = definition;
@@ -38,18 +47,19 @@ export class Beginnings {
       const isNew = async () => (await readStarts(context, this.#partOf(event))).length === 0;
       // Another process may have started meanwhile, and have seen no event yet.
       if (unsaid && (await isNew()) && (await this.#hasUnhandledPast(event)) && (await isNew())) throw unsaid;
-      const { starts } = await findFirstStart(context, this.#partOf(event), { skipsNothing: unsaid !== undefined });
+      const declared = { skipsNothing: unsaid !== undefined, topic: topicOf(event.service) };
+      const { starts } = await findFirstStart(context, this.#partOf(event), declared);
       this.#note(event, starts);
     }
   }
 
   /**
    * Whether an event is recent enough to start a saga. It is valid after `start`.
-   * @param at when the log got the event.
+   * @param place says where and when the log got the event.
    */
-  counts(envelope: Envelope, at?: number): boolean {
+  counts(envelope: Envelope, place?: Partial<LogRecord>): boolean {
     if (this.#since.size === 0) return true;
-    return isSince({ at, envelope }, this.#since.get(parseWireType(envelope.type).type) ?? -Infinity);
+    return isSince({ ...place, envelope }, this.#since.get(parseWireType(envelope.type).type) ?? ALWAYS);
   }
 
   /** Returns those of these events that may start a saga, for a process that does not run the saga. */
@@ -62,7 +72,7 @@ export class Beginnings {
   /** A trigger with `from: 'now'` that has never run skips every event so far. */
   #note({ definition }: EventType, [first]: Start[]): void {
     const isSaid = this.#triggers.some(({ event, from }) => event.definition === definition && from === 'now');
-    if (first ? !first.skipsNothing : isSaid) this.#since.set(definition.type, first?.at ?? Infinity);
+    if (first ? !first.skipsNothing : isSaid) this.#since.set(definition.type, first ?? { at: Infinity });
   }
 
   #partOf(event: EventType): string {

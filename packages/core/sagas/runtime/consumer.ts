@@ -24,7 +24,7 @@ export function createConsumer(context: PartContext, sagas: Sagas) {
       sagas.concerns(envelope) && !(envelope.taken && envelope.causationid.startsWith(`${group}:`)),
     // The positions only save reading, so a start does not depend on them.
     findPositions: () => findFirstPositions(definition, context).catch(() => undefined),
-    handle: (envelope, { at }) => sagas.handleEvent(envelope, at),
+    handle: (envelope, record) => sagas.handleEvent(envelope, record),
   });
   const isDormant = definition.dormant && context.use(definition.dormant);
   const startAll = async () => {

@@ -2,6 +2,7 @@ import { Aggregates, type VersionedState } from '@tradewind/event-store/aggregat
 import { storeErrors, type Timer } from '@tradewind/event-store/port.ts';
 import { asRecord } from '@tradewind/messages/as-record.ts';
 import { parseData, toWritten } from '@tradewind/messages/codec.ts';
+import type { LogRecord } from '@tradewind/log/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { SYSTEM } from '@tradewind/messages/principal.ts';
 import type { TakenAttribute } from '../../commands/engine-events.ts';
@@ -223,18 +224,18 @@ export class Sagas implements Kin {
 
   /**
    * Handles an event from the log. It takes effect once, however often it is delivered.
-   * @param at when the log got the event.
+   * @param place says where and when the log got the event.
    */
-  async handleEvent(envelope: Envelope & TakenAttribute, at?: number): Promise<void> {
+  async handleEvent(envelope: Envelope & TakenAttribute, place?: Partial<LogRecord>): Promise<void> {
     const all = this.#inputs
       .read(envelope)
-      .filter((each) => !('start' in each) || this.beginnings.counts(envelope, at));
+      .filter((each) => !('start' in each) || this.beginnings.counts(envelope, place));
     if (this.#inputs.isTrigger(envelope)) {
-      if (all.length === 0) return this.beginnings.counts(envelope, at) ? this.#leftOut.add(envelope) : undefined;
+      if (all.length === 0) return this.beginnings.counts(envelope, place) ? this.#leftOut.add(envelope) : undefined;
       if (this.#leftOut.mayHave(envelope) && (await this.#leftOut.has(envelope))) return;
     }
     this.#noteReading(all, envelope);
-    if (!all.every((each) => isTakenAnswer(each, envelope))) await this.#handleAll(all, { envelope, at });
+    if (!all.every((each) => isTakenAnswer(each, envelope))) await this.#handleAll(all, { envelope, at: place?.at });
   }
 
   #noteReading(all: Addressed[], envelope: Envelope): void {

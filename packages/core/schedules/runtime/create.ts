@@ -2,12 +2,13 @@ import { isDeepStrictEqual } from 'node:util';
 import { startJob } from '@tradewind/chassis/scheduler/job.ts';
 import type { Stoppable } from '@tradewind/chassis/service.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
+import type { LogRecord } from '@tradewind/log/port.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
-import { topicsOfEvents } from '@tradewind/messages/names.ts';
+import { topicOf, topicsOfEvents } from '@tradewind/messages/names.ts';
 import type { CreatedPart, PartContext } from '../../parts/part.ts';
 import type { Implied } from '../../parts/recovery.ts';
 import { createEventConsumer } from '../../parts/runtime/event-consumer.ts';
-import { findFirstStart } from '../../parts/runtime/first-start.ts';
+import { ALWAYS, findFirstStart } from '../../parts/runtime/first-start.ts';
 import { streamOf, type ScheduleTimer } from '../../parts/schedule-names.ts';
 import { sagaHost } from '../../sagas/host.ts';
 import type { ScheduleDefinition } from '../definition.ts';
@@ -76,18 +77,19 @@ function forEachId(definition: ScheduleDefinition, context: PartContext, runs: S
   const topics = topicsOfEvents(triggersOf(definition));
   const progress = new ReadProgress({ log: context.log, clock: context.runtime.clock, group, topics });
   const [name, reads] = [definition.name, readingOf(definition)];
-  let since = 0;
-  const handle = (envelope: Envelope) => runs.handleEvent(envelope, since);
+  let since = ALWAYS;
+  const handle = (_: Envelope, record: LogRecord) => runs.handleEvent(record, since);
   const wants = () => !definition.retired;
   const consumer = createEventConsumer(context, { group, events: triggersOf(definition), wants, handle });
   return {
     ...consumer,
     readUntil: () => progress.readUntil(),
     async start() {
-      const { at, former } = await findFirstStart(context, group, { reads });
+      const topic = definition.each && topicOf(definition.each.startOn.service);
+      const { starts, former } = await findFirstStart(context, group, { reads, ...(topic && { topic }) });
       const overruled = former && findOverruled(name, former, reads);
       if (overruled) context.runtime.logger.warn({ code: 'declaration-doubtful' }, overruled);
-      since = at;
+      since = starts[0] ?? ALWAYS;
       return consumer.start();
     },
   };

@@ -6,11 +6,12 @@ import type { AppendEffects, OutgoingTask } from '@tradewind/event-store/port.ts
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
 import { Decoder } from '@tradewind/messages/codec.ts';
 import type { EventType } from '@tradewind/messages/contract.ts';
-import type { Envelope } from '@tradewind/messages/envelope.ts';
+import type { LogRecord } from '@tradewind/log/port.ts';
 import { aboutScoped, tenantOf, unscopedId } from '@tradewind/messages/tenant.ts';
 import { EventWriter } from '../../parts/own-events.ts';
 import type { PartContext } from '../../parts/part.ts';
 import { LONGEST_TIMER_MS, runIdOf, streamOf, type ScheduleTimer } from '../../parts/schedule-names.ts';
+import { isSince, type Since } from '../../parts/runtime/first-start.ts';
 import { readStreamId } from '../../parts/stream-id.ts';
 import type { ScheduleDefinition } from '../definition.ts';
 import { hasRunAt, isNews, scheduleEvents, scheduleFold } from '../events.ts';
@@ -149,14 +150,15 @@ export class ScheduleRuns {
    * Starts or ends the schedule of the id that an event names, after the ticks that were due before the event.
    * @param since the schedule's first start. An older event gets no ticks for the time before that.
    */
-  async handleEvent(envelope: Envelope, since: number): Promise<void> {
+  async handleEvent(record: LogRecord, since: Since): Promise<void> {
+    const { envelope } = record;
     const { rule, each } = this.#definition;
     if (!each) return;
     const { id: causationid, source, subject, streamversion: version = 1, partitionkey, type, data } = envelope;
     const id = readStreamId(this.#triggers.check(envelope).data, each.key, envelope.tenant);
     const at = Date.parse(envelope.time);
     const trigger = { stream: `${source}/${subject}`, version, key: `${source}/${partitionkey}`, at };
-    const firstTick = () => (each.atStart && at >= since ? at : ticksOf(rule, at)(Math.max(at, since)));
+    const firstTick = () => (each.atStart && isSince(record, since) ? at : ticksOf(rule, at)(Math.max(at, since.at)));
     const event =
       this.#triggers.find(envelope) === each.startOn
         ? ScheduleBegan({ rule, began: at, next: firstTick(), event: { type, data }, trigger })
