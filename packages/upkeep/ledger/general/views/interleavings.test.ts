@@ -51,3 +51,20 @@ test('with too many orders to try, a wrong row is found only if the order does n
   expect(explainRow(sorting, many, row('wrong'))).toBe('impossible');
   expect(explainRow(appending, many, row('ab'.repeat(40)))).toBe('unknown');
 });
+
+test('an event that needs a row may count because of a later maker of another key, also among many events', () => {
+  const { fold } = view('count', {
+    from: [pen],
+    row: z.object({ count: z.number() }),
+    key: () => 'all',
+    on: { Wrote: (row, { letter }) => (row || letter !== 'n' ? { count: (row?.count ?? 0) + 1 } : undefined) },
+  });
+  const keyOf = (letter: string) => (letter === 'x' ? 'other' : 'own');
+  const explain = (letters: string, count: number) =>
+    explainRow(fold, [lane(letters, keyOf)], JSON.stringify({ count }));
+  const many = 'a'.repeat(70);
+  expect(explain(`n${many}x`, 71)).toBe('possible');
+  expect(explain(`n${many}x`, 72)).toBe('possible');
+  expect(explain(`n${many}`, 71)).toBe('impossible');
+  expect(explain(`${many}x`, 72)).toBe('impossible');
+});
