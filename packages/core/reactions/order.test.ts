@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import { memoryBacklogs } from '@tradewind/event-store/memory/backlog.ts';
 import { memoryLog } from '@tradewind/log/memory/log.ts';
-import { aggregate, contract, id, on, post, service, worker, z } from 'tradewind';
+import { aggregate, contract, id, on, post, service, versions, worker, z } from 'tradewind';
 import { expectLedgerToHold } from '../../../test/harness/endings.ts';
 import { SystemTestBed, type Replica } from '../../../test/harness/system-test-bed.ts';
 import type { DeclaredService } from '../services/service.ts';
@@ -128,6 +128,69 @@ describe.each(Object.entries(WAYS))('a reaction with %s', (_, declare) => {
     await bed.clock.sleep(400_000);
     expect(offered).toEqual(['tea 1', 'tea 2']);
   });
+});
+
+describe('in a rollout, a command that the older process cannot read', () => {
+  const newer = versions(price).next(price.extend({ unit: z.string().default('kg') }), (old) => ({
+    ...old,
+    unit: 'kg',
+  }));
+  const nextCatalog = contract('catalog', { commands: { SetPrice: price }, events: { PriceSet: newer } });
+  const nextProduct = aggregate(nextCatalog, 'product', {
+    id: 'productId',
+    initial: {},
+    decide: { SetPrice: (data) => nextCatalog.PriceSet({ ...data, unit: 'kg' }) },
+    evolve: {},
+  });
+  const nextSource = service(nextCatalog, [nextProduct, post('/prices', nextCatalog.SetPrice)]);
+  const deadLetters = () => [...bed.memory.tasks.queues.values()].flatMap(({ dead }) => dead);
+
+  /** Leaves the row of a newer release to a process of the older one. @returns the newer release */
+  async function leaveToOlder(options: { limits?: { each: { by: 'productId'; atOnce: 1 } } }) {
+    const next = service(plainMarket, [on(nextCatalog.PriceSet).run(offer, options)]);
+
+    await front.stop();
+    front = await bed.start(nextSource);
+    const replica = await bed.start(next);
+    failing.add('tea 1');
+    await setPrices('tea 1', 'tea 2');
+    await bed.clock.sleep(1_000);
+    await replica.stop();
+    failing.clear();
+    await bed.start(service(plainMarket, [on(catalog.PriceSet).run(offer, options)]));
+    return next;
+  }
+
+  test.each([
+    ['its stream', {}],
+    ['its key', { limits: { each: { by: 'productId', atOnce: 1 } } }],
+  ] as const)('keeps its place in %s', async (_, options) => {
+    const next = await leaveToOlder(options);
+    await bed.clock.sleep(60_000);
+    await setPrices('tea 3');
+    await bed.start(next);
+    await bed.clock.sleep(120_000);
+    expect([offered, deadLetters()]).toEqual([['tea 1', 'tea 2', 'tea 3'], []]);
+    await expectLedgerToHold(bed, nextSource, next);
+  });
+
+  test('becomes a dead letter if no newer process comes for ten minutes', async () => {
+    await leaveToOlder({});
+    await bed.clock.sleep(540_000);
+    expect(deadLetters()).toEqual([]);
+    await bed.clock.sleep(120_000);
+    expect(deadLetters()).toMatchObject([{ reason: expect.stringMatching(/^message-from-the-future/) }]);
+  });
+});
+
+test('a dead letter lets the next command of its stream go on at once, also in another service', async () => {
+  const once = worker(market.Offer, { retries: { attempts: 1 }, run: (data) => (offer(data), market.Offered(data)) });
+  await bed.start(service(market, [once]));
+  await bed.start(sender({}));
+  failing.add('tea 1');
+  await setPrices('tea 1', 'tea 2');
+  await bed.clock.sleep(10_000);
+  expect(offered).toEqual(['tea 2']);
 });
 
 test("a key's calls follow its events, and wait no longer than their retry, after the database's clock has gone back", async () => {

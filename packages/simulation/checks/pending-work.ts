@@ -1,3 +1,4 @@
+import type { Notes } from '@tradewind/core/commands/runtime/backlog/rows.ts';
 import type { SystemMemory } from '@tradewind/core/services/runtime/memory-ports.ts';
 import { isView, type View } from '@tradewind/core/views/declared-view.ts';
 import { hasWork, type Generations } from '@tradewind/core/views/rebuild/generations.ts';
@@ -28,8 +29,14 @@ function* pendingInOutboxes({ system, durable }: Simulation): Generator<string> 
 
 function* pendingInQueues({ system, durable, clock }: Simulation): Generator<string> {
   for (const { name } of system.services)
-    for (const [queue, { rows }] of durable.of(name).store.backlogs)
-      if (rows.size > 0) yield `${queue} has ${rows.size} in its backlog`;
+    for (const [queue, { rows }] of durable.of(name).store.backlogs) {
+      if (rows.size === 0) continue;
+      const error = rows
+        .values()
+        .map(({ notes }) => (notes as Notes).error)
+        .find(Boolean);
+      yield `${queue} has ${rows.size} in its backlog${error ? ` (${error})` : ''}`;
+    }
   for (const queue of durable.tasks.queues.values()) {
     const { ready, unsettled: inHand, retrying } = queue.depth(clock.now());
     if (ready + inHand + retrying > 0)

@@ -3,10 +3,11 @@ import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { TypedLevels } from '@tradewind/event-store/levels/typed.ts';
 import type { EventStore } from '@tradewind/event-store/port.ts';
 import { retryOnConflict } from '@tradewind/event-store/retry-on-conflict.ts';
+import { unreadableTypeIn } from '@tradewind/messages/codec.ts';
 import { DEFAULT_RETRY, type Delivery, type DeliveryOutcome, type Tasks } from '@tradewind/tasks/port.ts';
 import { Gauge } from 'prom-client';
 import type { TenantGate } from '../../tenants/runtime/gate.ts';
-import { toDetail } from '../engine-events.ts';
+import { toDetail, type BacklogAttributes } from '../engine-events.ts';
 import { isSentOnce } from '../runtime/senders.ts';
 
 /** A failure is kept from this attempt on, or once its message is this old. Most failures have passed before that. */
@@ -104,7 +105,7 @@ async function record(store: EventStore, failed: Failed, failure: Failure): Prom
   const noted = chooseFailure(failure, last);
   if (dead !== last?.dead || (isKept && isNews(noted, last)))
     await failureLevels.write(store, revision, { ...noted, dead }, id);
-  return dead !== undefined && dead !== time && canBeDropped(failed);
+  return dead !== undefined && dead !== time && !isSentOnce(id) && canBeDropped(failed);
 }
 
 /** A copy that got no call has no error of its own, so that of the last call stays. */
@@ -125,9 +126,14 @@ function canBeDropped({ delivery, outcome }: Failed): boolean {
 /** Returns the copy that is a dead letter after this failure. One that fails and lives on has been redriven. */
 function deadCopyAfter({ delivery, outcome }: Failed, before: string | undefined): string | undefined {
   const { id, time } = delivery.envelope;
-  if (isSentOnce(id)) return undefined;
+  if (isSentOnce(id) && !letsStreamGoOn(delivery, outcome)) return undefined;
   if (isFatal(delivery, outcome)) return before ?? time;
   return before === time ? undefined : before;
+}
+
+/** The next command of a stream waits for this one to end. A command that a newer process will put back has not ended. */
+function letsStreamGoOn({ envelope }: Delivery, { reason }: Failed['outcome']): boolean {
+  return (envelope as BacklogAttributes).serial === true && unreadableTypeIn(reason) === undefined;
 }
 
 function registerLastFailures(registry: ServiceRuntime['metrics'], lastByQueue: Map<string, Failure>): void {

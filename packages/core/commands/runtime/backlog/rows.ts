@@ -1,5 +1,6 @@
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { FREE_LANE, type ClaimedRow, type NewRow, type Waiting } from '@tradewind/event-store/backlog.ts';
+import { unreadableTypeIn } from '@tradewind/messages/codec.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { DEFAULT_RETRY, type Delivery, type DeliveryOutcome } from '@tradewind/tasks/port.ts';
 import { decideSettlement, type AttemptCounts } from '@tradewind/tasks/settlement.ts';
@@ -13,6 +14,9 @@ import { toUsualPlace, USUAL_PRIORITY, type Place, type Retry, type WaitsFor } f
 /** Matches the reasons of failures in the runtime and its servers, which say nothing about a worker's provider. */
 const OWN_FAILURE = /^(worker-unavailable|(store|tasks|log)-[a-z-]+|stream-conflict):/;
 
+/** How long a row waits for a process that can read it, in all and between two tries. */
+const FOR_RELEASE_MS = { inAll: 600_000, least: 250, most: 5_000 };
+
 type Runtime = Pick<ServiceRuntime, 'clock' | 'random'>;
 
 /** What a row keeps of its command's attempts. */
@@ -22,6 +26,8 @@ export interface Notes extends AttemptCounts {
   failedAt?: number | undefined;
   /** How long the row has waited for a predecessor that has no row. */
   waitedForEarlierMs?: number;
+  /** How long the row has waited for a process that can read it. */
+  waitedForReleaseMs?: number;
   /** Set for a command that has failed for good, and whose dead letter the broker has not taken yet. */
   dead?: { reason: string; attempts: number };
 }
@@ -70,7 +76,8 @@ export function decideFate(
   row?: ClaimedRow,
 ): Fate {
   const settlement = decideSettlement(outcome, before, DEFAULT_RETRY, random);
-  if (settlement.type !== 'again') return settlement;
+  if (settlement.type === 'done') return settlement;
+  if (settlement.type === 'dead') return (row && waitForRelease(row, before, settlement.reason)) ?? settlement;
   const { delayMs: waitMs, attempt, retries, reason } = settlement;
   const [{ postponed }, waitsFor] = [outcome as Retry, waitsForOf(outcome as Retry)];
   const failure = { attempt, retries, error: toDetail(reason), failedAt: clock.now() };
@@ -79,6 +86,25 @@ export function decideFate(
   if (row?.lane === FREE_LANE && !postponed)
     return { type: 'wait', lane: FREE_LANE, waitMs, waitsFor: row.waitsFor, notes };
   return { type: 'wait', lane: laneOf(notes.priority, waitsFor), waitMs, waitsFor, notes };
+}
+
+/** Whether later commands wait for this one. */
+export function keepsOrder(envelope: Envelope, row: Pick<ClaimedRow, 'inOrder'> | undefined): boolean {
+  return row?.inOrder === true || findStreamPlace(envelope)?.isSerial === true;
+}
+
+/**
+ * A reaction's command that only a newer release can read keeps its row, since later commands would pass its dead letter.
+ * @returns undefined for any other command, and once the wait is so long that the release must have been taken back
+ */
+function waitForRelease(row: ClaimedRow, notes: Notes, reason: string): Wait | undefined {
+  const { envelope } = row.task;
+  const { waitedForReleaseMs: waitedMs = 0 } = notes;
+  const hasPlace = findStreamPlace(envelope) !== undefined && keepsOrder(envelope, row);
+  if (!hasPlace || unreadableTypeIn(reason) === undefined || waitedMs >= FOR_RELEASE_MS.inAll) return undefined;
+  const waitMs = Math.min(Math.max(waitedMs, FOR_RELEASE_MS.least), FOR_RELEASE_MS.most);
+  const noted = { ...notes, error: toDetail(reason), waitedForReleaseMs: waitedMs + waitMs };
+  return { type: 'wait', lane: row.lane, waitMs, waitsFor: row.waitsFor, notes: noted };
 }
 
 function addWait(notes: Notes, waitsFor: WaitsFor, waitMs: number): Notes {

@@ -4,8 +4,17 @@ import { FREE_LANE, type ClaimedRow } from '@tradewind/event-store/backlog.ts';
 import type { Delivery, DeliveryOutcome, Tasks } from '@tradewind/tasks/port.ts';
 import type { BacklogAttributes } from '../../engine-events.ts';
 import type { Holder } from './holder.ts';
-import { decideFate, isRetryLane, keyOf, toNewRow, waitForTurn, type Fate, type Notes, type Wait } from './rows.ts';
-import { findStreamPlace } from './stream-place.ts';
+import {
+  decideFate,
+  isRetryLane,
+  keepsOrder,
+  keyOf,
+  toNewRow,
+  waitForTurn,
+  type Fate,
+  type Notes,
+  type Wait,
+} from './rows.ts';
 import type { Place, Turn } from './turn.ts';
 
 /** In a worker with keys, so many retries of a command are no probes. A key's brief failure then waits for no key that is dead. */
@@ -72,10 +81,9 @@ async function bury(
   { reason, attempts }: Extract<Fate, { type: 'dead' }>,
 ): Promise<Wait | { type: 'done' }> {
   const late: BacklogAttributes = { late: true };
-  const told =
-    row?.inOrder || findStreamPlace(envelope)?.isSerial
-      ? { envelope: { ...envelope, ...late }, reason: `${reason}\n(${RUNS_LATE})` }
-      : { envelope, reason };
+  const told = keepsOrder(envelope, row)
+    ? { envelope: { ...envelope, ...late }, reason: `${reason}\n(${RUNS_LATE})` }
+    : { envelope, reason };
   try {
     await tasks.addDeadLetter(queue, { exchange, routingKey, attempts, ...told });
     return { type: 'done' };
