@@ -173,14 +173,6 @@ describe('in a rollout, a command that the older process cannot read', () => {
     expect([offered, deadLetters()]).toEqual([['tea 1', 'tea 2', 'tea 3'], []]);
     await expectLedgerToHold(bed, nextSource, next);
   });
-
-  test('becomes a dead letter if no newer process comes for ten minutes', async () => {
-    await leaveToOlder({});
-    await bed.clock.sleep(540_000);
-    expect(deadLetters()).toEqual([]);
-    await bed.clock.sleep(120_000);
-    expect(deadLetters()).toMatchObject([{ reason: expect.stringMatching(/^message-from-the-future/) }]);
-  });
 });
 
 test('a dead letter lets the next command of its stream go on at once, also in another service', async () => {

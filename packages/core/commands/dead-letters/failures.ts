@@ -8,6 +8,7 @@ import { DEFAULT_RETRY, type Delivery, type DeliveryOutcome, type Tasks } from '
 import { Gauge } from 'prom-client';
 import type { TenantGate } from '../../tenants/runtime/gate.ts';
 import { toDetail, type BacklogAttributes } from '../engine-events.ts';
+import type { TurnDelivery } from '../runtime/backlog/turn.ts';
 import { isSentOnce } from '../runtime/senders.ts';
 
 /** A failure is kept from this attempt on, or once its message is this old. Most failures have passed before that. */
@@ -30,7 +31,12 @@ export interface Failure {
   dead?: string | undefined;
 }
 
-type Failed = { delivery: Delivery; outcome: Exclude<DeliveryOutcome, { type: 'done' }>; lasts: boolean };
+type Failed = {
+  delivery: Delivery;
+  outcome: Exclude<DeliveryOutcome, { type: 'done' }>;
+  lasts: boolean;
+  isCanary: boolean;
+};
 
 export const failureLevels = new TypedLevels<Failure | undefined>('failure', undefined);
 
@@ -40,6 +46,8 @@ interface Options {
   queues: string[];
   runtime: ServiceRuntime;
   gate: TenantGate | undefined;
+  /** A canary makes no dead letters. */
+  isCanary: boolean;
 }
 
 /**
@@ -64,9 +72,12 @@ export class FailureRecorder {
 
   #take(delivery: Delivery, outcome: DeliveryOutcome): Promise<DeliveryOutcome> | DeliveryOutcome {
     if (outcome.type === 'done' || (outcome.type === 'retry' && outcome.postponed)) return outcome;
-    const lasts = isLasting(delivery, outcome, this.#options.runtime.clock.now());
+    const { runtime, isCanary } = this.#options;
+    const lasts = isLasting(delivery, outcome, runtime.clock.now());
     if (!lasts && isSentOnce(delivery.envelope.id)) return outcome;
-    return this.#note({ delivery, outcome, lasts }).then((isSurplus) => (isSurplus ? { type: 'done' } : outcome));
+    return this.#note({ delivery, outcome, lasts, isCanary }).then((isSurplus) =>
+      isSurplus ? { type: 'done' } : outcome,
+    );
   }
 
   /** @returns whether the failed copy is to be dropped. */
@@ -124,16 +135,21 @@ function canBeDropped({ delivery, outcome }: Failed): boolean {
 }
 
 /** Returns the copy that is a dead letter after this failure. One that fails and lives on has been redriven. */
-function deadCopyAfter({ delivery, outcome }: Failed, before: string | undefined): string | undefined {
+function deadCopyAfter({ delivery, outcome, isCanary }: Failed, before: string | undefined): string | undefined {
   const { id, time } = delivery.envelope;
-  if (isSentOnce(id) && !letsStreamGoOn(delivery, outcome)) return undefined;
+  if (isSentOnce(id) && (isCanary || !letsStreamGoOn(delivery, outcome))) return undefined;
   if (isFatal(delivery, outcome)) return before ?? time;
   return before === time ? undefined : before;
 }
 
-/** The next command of a stream waits for this one to end. A command that a newer process will put back has not ended. */
-function letsStreamGoOn({ envelope }: Delivery, { reason }: Failed['outcome']): boolean {
-  return (envelope as BacklogAttributes).serial === true && unreadableTypeIn(reason) === undefined;
+/**
+ * The next command of a stream waits only for this one, so this one must have waited for those before it. A command that is left to a
+ * newer process has not ended.
+ */
+function letsStreamGoOn({ envelope, turn }: TurnDelivery, { reason }: Failed['outcome']): boolean {
+  const { serial, follows } = envelope as BacklogAttributes;
+  const isNext = follows === undefined || turn?.isNextOfStream === true;
+  return serial === true && isNext && unreadableTypeIn(reason) === undefined;
 }
 
 function registerLastFailures(registry: ServiceRuntime['metrics'], lastByQueue: Map<string, Failure>): void {

@@ -35,8 +35,8 @@ export async function awaitPredecessor(
   const { type, waitedForEarlierMs: waitedMs = 0 }: Partial<Turn> = turn ?? {};
   // A replaced command gets no call, and the row of its predecessor holds the later ones back.
   if (type === 'replaced' && (await context.store.sizeOfBacklogWith(queue, follows)) > 0) return;
-  if (await hasEnded(context, follows)) return;
-  goOnOrWait(context, queue, envelope, waitedMs);
+  if (!(await hasEnded(context, follows))) goOnOrWait(context, queue, envelope, waitedMs);
+  if (turn) turn.isNextOfStream = true;
 }
 
 /** @throws OutcomeError that lets a command wait, unless it has waited for so long that its predecessor counts as lost */

@@ -96,7 +96,7 @@ function createCommandMechanisms(declared: DeclaredService, ports: ServicePorts,
   return {
     handOver: handsOverInMemory ? new InMemoryHandOver(store, runtime) : undefined,
     backlogs: new ServiceBacklogs({ store, tasks, runtime, isCanary, onKept }),
-    failures: queues.length > 0 ? new FailureRecorder({ store, queues, runtime, gate }) : undefined,
+    failures: queues.length > 0 ? new FailureRecorder({ store, queues, runtime, gate, isCanary }) : undefined,
   };
 }
 

@@ -11,8 +11,19 @@ import { isNotice } from '../../withdrawal.ts';
 import { isSentOnce } from '../senders.ts';
 import { CallWatch } from './call-watch.ts';
 import { Holder } from './holder.ts';
-import { rekey } from './rekey.ts';
-import { decideFate, keyOf, notesOf, toNewRow, waitForTurn, type Notes } from './rows.ts';
+import { noteMixedKeys, rekey } from './rekey.ts';
+import {
+  decideFate,
+  keepsOrder,
+  keyOf,
+  notesOf,
+  retryIfUnreadable,
+  toNewRow,
+  waitForBurial,
+  waitForTurn,
+  type Notes,
+  type Wait,
+} from './rows.ts';
 import { settleRow, type RowOwner } from './settle-row.ts';
 import { CallSlots } from './slots.ts';
 import { isClosed } from './state.ts';
@@ -69,7 +80,14 @@ export class Backlog {
     this.#ports = ports;
     const { limits = {}, keying, place } = policy;
     this.#holder = new Holder({ queue, limits, keying, drawsTokens: place !== undefined, ...ports });
-    this.#owner = { queue, holder: this.#holder, hasKeys: limits.each !== undefined, keying, ...ports };
+    this.#owner = {
+      queue,
+      holder: this.#holder,
+      hasPlaces: place !== undefined,
+      hasKeys: limits.each !== undefined,
+      keying,
+      ...ports,
+    };
     this.#calls = new CallWatch(queue, this.#holder, ports.runtime);
   }
 
@@ -86,7 +104,9 @@ export class Backlog {
   /** Adds commands that have not come through the queue. @throws as `stepBacklog` */
   add(tasks: PlacedTask[]): Promise<void> {
     const wait = (place?: Place) => waitForTurn(notesOf({ attempt: 1 }, place));
-    return this.#holder.steps.add(tasks.map(({ place, ...task }) => toNewRow(task, place, wait(place))));
+    const rows = tasks.map(({ place, ...task }) => toNewRow(task, place, wait(place)));
+    const isMixed = !this.#hasCheckedKeys || noteMixedKeys(this.#holder, this.policy.keying);
+    return this.#holder.steps.add(rows.map((row) => (isMixed && row.inOrder ? { ...row, isSerial: true } : row)));
   }
 
   /** Has the row of a command handled at once, if it has one, since its receipt has changed. */
@@ -148,7 +168,7 @@ export class Backlog {
     if (this.#hasCheckedKeys || !holder.state) return;
     this.#hasCheckedKeys = true;
     const isUnfinished = keying !== holder.state.keying || holder.state.rekeyingUntil !== undefined;
-    if (keying !== undefined && isUnfinished && !isCanary)
+    if (isUnfinished && !isCanary)
       this.#track(rekey({ queue: this.#queue, keying, holder, store, clock: runtime.clock, signal }));
   }
 
@@ -199,16 +219,32 @@ export class Backlog {
    * 3. A command that must wait gets a row, and its message is acknowledged. Its queue keeps it while the database is
    * away, and when the process stops, since the operator may be scaling the service to zero.
    */
-  async #keep(delivery: Delivery, { place }: Turn, outcome: DeliveryOutcome): Promise<DeliveryOutcome> {
-    if (outcome.type !== 'retry' || outcome.reason.startsWith('store-')) return outcome;
-    const fate = decideFate(outcome, notesOf(delivery, place), this.#ports.runtime);
-    if (fate.type !== 'wait') return outcome;
-    const row = toNewRow(delivery, place, fate);
+  async #keep(delivery: Delivery, { place }: Turn, given: DeliveryOutcome): Promise<DeliveryOutcome> {
+    const outcome = retryIfUnreadable(given, delivery.envelope);
+    if (outcome.type === 'done' || outcome.reason.startsWith('store-')) return outcome;
+    const wait = this.#findWait(delivery, place, outcome);
+    if (!wait) return outcome;
+    const row = toNewRow(delivery, place, wait);
     if (!isStorableText(row.id) || row.id.length > MAX_ID_LENGTH)
       return { type: 'dead', reason: `its id cannot be stored: ${outcome.reason}` };
     if (mayBeOvertaken(row)) row.waitMs = Math.max(row.waitMs, OVERTAKES_BY_MS);
+    if (this.#slots && (await this.#store(row))) return DONE;
+    if (outcome.type === 'dead') return outcome;
     const { delayMs, ...undelayed }: Retry = outcome;
-    return this.#slots && (await this.#store(row)) ? DONE : delayMs ? outcome : undelayed;
+    return delayMs ? outcome : undelayed;
+  }
+
+  /** @returns undefined if the queue is to settle the message */
+  #findWait(delivery: Delivery, place: Place | undefined, outcome: DeliveryOutcome): Wait | undefined {
+    const { runtime, isCanary } = this.#ports;
+    const notes = notesOf(delivery, place);
+    const fate = decideFate(outcome, notes, runtime);
+    if (fate.type === 'done') return undefined;
+    // Only the dead letter of a row is told that it runs late.
+    if (fate.type === 'dead')
+      return keepsOrder(delivery.envelope) && !isCanary ? waitForBurial(fate, notes, 0) : undefined;
+    // A command that could not be read has no key yet. It gets one from the process that can read it.
+    return this.policy.place && !place ? { ...fate, lane: FREE_LANE } : fate;
   }
 
   /** The row of a long call stands in for its message, and is held by this process from the start. @returns false if the call ends first */

@@ -11,7 +11,7 @@ import { choose, countRecentKeys, hasRate, WINDOW_MS, type Backlog, type Choice,
 import { ClockSteps } from './clock-steps.ts';
 import { lastTokenOf, tokenOf } from './fencing.ts';
 import { GRACE_MS, Lease, LEASE_MS, type Moment } from './lease.ts';
-import { isClosed, isRekeying, type StateChange, type WorkerState } from './state.ts';
+import { isClosed, isRekeying, withChange, type StateChange, type WorkerState } from './state.ts';
 import { Steps, type Changes } from './steps.ts';
 
 const RENEW_AFTER_MS = 4_000;
@@ -109,7 +109,7 @@ export class Holder {
 
   /** Changes the worker's state. This process goes by it at once. */
   changeState(state: StateChange): void {
-    if (this.#last) this.#last.view = { ...this.#last.view, state: { ...this.#last.view.state, ...state } };
+    if (this.#last) this.#last.view = { ...this.#last.view, state: withChange(this.#last.view.state, state) };
     this.steps.change({ state });
   }
 

@@ -10,9 +10,12 @@ const POLL_MS = 250;
 /** Calls go on after this time, even if one under an old key still runs. Each further row then gets its key when it next waits. */
 const LONGEST_MS = 300_000;
 
+/** A row with a key of another release is tried within this time, and gets its key then. */
+const MIXED_FOR_MS = 600_000;
+
 interface Rekeying {
   queue: string;
-  keying: string;
+  keying: string | undefined;
   holder: Holder;
   store: Backlogs;
   clock: Clock;
@@ -25,14 +28,27 @@ interface Rekeying {
  */
 export async function rekey(given: Rekeying): Promise<void> {
   const { keying, holder, signal } = given;
-  if (holder.size === 0) return holder.changeState({ keying, rekeyingUntil: null });
+  if (holder.size === 0) return holder.changeState({ keying: keying ?? null, rekeyingUntil: null });
   // A process that joins the work keeps its deadline, so restarts do not hold the calls back for longer.
-  if (holder.state?.keying !== keying) holder.changeState({ keying, rekeyingUntil: holder.now + LONGEST_MS });
+  if (holder.state?.keying !== keying)
+    holder.changeState({ keying: keying ?? null, rekeyingUntil: holder.now + LONGEST_MS });
   await holder.steps.untilIdle();
   const isInCharge = () => !signal.aborted && holder.state?.keying === keying;
   const goesOn = () => isInCharge() && isRekeying(holder.state ?? {}, holder.now);
   for (let isDone = false; !isDone && goesOn();) isDone = await passAll(given, goesOn).catch(() => false);
   if (isInCharge()) holder.changeState({ rekeyingUntil: null });
+}
+
+/**
+ * Is called before a process writes rows. If it finds keys in another way than the backlog does, it tells the other processes.
+ * @returns whether the backlog may have keys of both kinds
+ */
+export function noteMixedKeys(holder: Holder, keying: string | undefined): boolean {
+  const { state = {}, now } = holder;
+  const leftMs = (state.mixedUntil ?? 0) - now;
+  if (state.keying === keying) return leftMs > 0;
+  if (leftMs < MIXED_FOR_MS) holder.changeState({ mixedUntil: now + 2 * MIXED_FOR_MS });
+  return true;
 }
 
 async function passAll({ queue, store, clock, signal }: Rekeying, goesOn: () => boolean): Promise<true> {

@@ -5,6 +5,7 @@ import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { DEFAULT_RETRY, type Delivery, type DeliveryOutcome } from '@tradewind/tasks/port.ts';
 import { decideSettlement, type AttemptCounts } from '@tradewind/tasks/settlement.ts';
 import { toDetail, type BacklogAttributes } from '../../engine-events.ts';
+import { isSentOnce } from '../senders.ts';
 import { digest } from './digest.ts';
 import { findStreamPlace } from './stream-place.ts';
 import { toUsualPlace, USUAL_PRIORITY, type Place, type Retry, type WaitsFor } from './turn.ts';
@@ -13,9 +14,6 @@ import { toUsualPlace, USUAL_PRIORITY, type Place, type Retry, type WaitsFor } f
 
 /** Matches the reasons of failures in the runtime and its servers, which say nothing about a worker's provider. */
 const OWN_FAILURE = /^(worker-unavailable|(store|tasks|log)-[a-z-]+|stream-conflict):/;
-
-/** How long a row waits for a process that can read it, in all and between two tries. */
-const FOR_RELEASE_MS = { inAll: 600_000, least: 250, most: 5_000 };
 
 type Runtime = Pick<ServiceRuntime, 'clock' | 'random'>;
 
@@ -26,14 +24,14 @@ export interface Notes extends AttemptCounts {
   failedAt?: number | undefined;
   /** How long the row has waited for a predecessor that has no row. */
   waitedForEarlierMs?: number;
-  /** How long the row has waited for a process that can read it. */
-  waitedForReleaseMs?: number;
   /** Set for a command that has failed for good, and whose dead letter the broker has not taken yet. */
   dead?: { reason: string; attempts: number };
 }
 
 /** What becomes of a command after a delivery. */
-export type Fate = { type: 'done' } | { type: 'dead'; reason: string; attempts: number } | Wait;
+export type Fate = { type: 'done' } | Dead | Wait;
+
+export type Dead = { type: 'dead'; reason: string; attempts: number };
 
 export interface Wait extends Omit<Waiting, 'id'> {
   type: 'wait';
@@ -76,8 +74,7 @@ export function decideFate(
   row?: ClaimedRow,
 ): Fate {
   const settlement = decideSettlement(outcome, before, DEFAULT_RETRY, random);
-  if (settlement.type === 'done') return settlement;
-  if (settlement.type === 'dead') return (row && waitForRelease(row, before, settlement.reason)) ?? settlement;
+  if (settlement.type !== 'again') return settlement;
   const { delayMs: waitMs, attempt, retries, reason } = settlement;
   const [{ postponed }, waitsFor] = [outcome as Retry, waitsForOf(outcome as Retry)];
   const failure = { attempt, retries, error: toDetail(reason), failedAt: clock.now() };
@@ -89,22 +86,23 @@ export function decideFate(
 }
 
 /** Whether later commands wait for this one. */
-export function keepsOrder(envelope: Envelope, row: Pick<ClaimedRow, 'inOrder'> | undefined): boolean {
+export function keepsOrder(envelope: Envelope, row?: ClaimedRow): boolean {
   return row?.inOrder === true || findStreamPlace(envelope)?.isSerial === true;
 }
 
 /**
- * A reaction's command that only a newer release can read keeps its row, since later commands would pass its dead letter.
- * @returns undefined for any other command, and once the wait is so long that the release must have been taken back
+ * Turns the outcome of a reaction's command that only a newer release can read into a retry, since later commands would pass its
+ * dead letter.
  */
-function waitForRelease(row: ClaimedRow, notes: Notes, reason: string): Wait | undefined {
-  const { envelope } = row.task;
-  const { waitedForReleaseMs: waitedMs = 0 } = notes;
-  const hasPlace = findStreamPlace(envelope) !== undefined && keepsOrder(envelope, row);
-  if (!hasPlace || unreadableTypeIn(reason) === undefined || waitedMs >= FOR_RELEASE_MS.inAll) return undefined;
-  const waitMs = Math.min(Math.max(waitedMs, FOR_RELEASE_MS.least), FOR_RELEASE_MS.most);
-  const noted = { ...notes, error: toDetail(reason), waitedForReleaseMs: waitedMs + waitMs };
-  return { type: 'wait', lane: row.lane, waitMs, waitsFor: row.waitsFor, notes: noted };
+export function retryIfUnreadable(outcome: DeliveryOutcome, envelope: Envelope, row?: ClaimedRow): DeliveryOutcome {
+  if (outcome.type !== 'dead' || unreadableTypeIn(outcome.reason) === undefined) return outcome;
+  const retry: Retry = { type: 'retry', reason: outcome.reason, uncounted: true, waitsFor: 'server' };
+  return isSentOnce(envelope.id) && findStreamPlace(envelope) && keepsOrder(envelope, row) ? retry : outcome;
+}
+
+/** Lets a command that has failed for good wait until its queue has taken the dead letter. */
+export function waitForBurial({ reason, attempts }: Dead, notes: Notes, waitMs: number): Wait {
+  return { type: 'wait', lane: FREE_LANE, waitMs, waitsFor: 'server', notes: { ...notes, dead: { reason, attempts } } };
 }
 
 function addWait(notes: Notes, waitsFor: WaitsFor, waitMs: number): Notes {

@@ -1,6 +1,6 @@
 import { messageFields } from '@tradewind/chassis/log-fields.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
-import { FREE_LANE, type ClaimedRow } from '@tradewind/event-store/backlog.ts';
+import { type ClaimedRow } from '@tradewind/event-store/backlog.ts';
 import type { Delivery, DeliveryOutcome, Tasks } from '@tradewind/tasks/port.ts';
 import type { BacklogAttributes } from '../../engine-events.ts';
 import type { Holder } from './holder.ts';
@@ -11,11 +11,13 @@ import {
   keyOf,
   toNewRow,
   waitForTurn,
-  type Fate,
+  retryIfUnreadable,
+  waitForBurial,
+  type Dead,
   type Notes,
   type Wait,
 } from './rows.ts';
-import type { Place, Turn } from './turn.ts';
+import { toUsualPlace, type Place, type Turn } from './turn.ts';
 
 /** In a worker with keys, so many retries of a command are no probes. A key's brief failure then waits for no key that is dead. */
 const EARLY_RETRIES = 3;
@@ -27,6 +29,8 @@ const RUNS_LATE = 'later commands of its key go on, so a redrive runs it late';
 export interface RowOwner {
   queue: string;
   holder: Holder;
+  /** Whether the handler finds a place for each command. */
+  hasPlaces: boolean;
   /** Whether the worker has limits for each key. */
   hasKeys: boolean;
   /** A digest of the way in which this process finds keys. */
@@ -52,13 +56,14 @@ export async function settleRow(owner: RowOwner, handled: Handled): Promise<void
   const { id } = delivery.envelope;
   // A call that outlasts its consumer keeps its row, until it returns or the lease ends with its process.
   if (turn.runsOn) return void turn.runsOn.then(() => holder.release(id));
-  const newPlace = row && findNewPlace(owner, row, turn.place);
+  const newPlace = row && findNewPlace(owner, row, owner.hasPlaces ? turn.place : toUsualPlace(delivery.envelope));
   const given =
     isCanary && outcome.type !== 'done' ? ({ ...outcome, type: 'retry', uncounted: true } as const) : outcome;
-  const fate = decideFate(given, notes, runtime, row);
+  const fate = decideFate(retryIfUnreadable(given, delivery.envelope, row), notes, runtime, row);
   const wait = fate.type === 'dead' ? await bury(owner, handled, fate) : fate;
   if (wait.type === 'done') return holder.settle(id, { remove: [id] });
-  if (newPlace) return holder.settle(id, { remove: [id], replace: [toNewRow(delivery, newPlace, wait)] });
+  if (newPlace)
+    return holder.settle(id, { remove: [id], replace: [toNewRow(keepInLine(handled, newPlace), newPlace, wait)] });
   const { waitMs, waitsFor } = wait;
   holder.settle(id, { putBack: [{ id, lane: laneOf(owner, wait), waitMs, waitsFor, notes: wait.notes }] });
 }
@@ -67,6 +72,12 @@ export async function settleRow(owner: RowOwner, handled: Handled): Promise<void
 function findNewPlace({ keying, holder }: RowOwner, row: ClaimedRow, place: Place | undefined): Place | undefined {
   if (!place || keying !== holder.state?.keying) return undefined;
   return keyOf(row.task.envelope, place) !== row.key || place.inOrder !== row.inOrder ? place : undefined;
+}
+
+/** A command whose key no longer keeps the order waits for its stream instead. */
+function keepInLine({ delivery, row }: Handled, { inOrder }: Place): Delivery {
+  const serial: BacklogAttributes = { serial: true };
+  return row?.inOrder && !inOrder ? { ...delivery, envelope: { ...delivery.envelope, ...serial } } : delivery;
 }
 
 /** An early retry waits in the lane of new commands, which pass while a provider is probed. */
@@ -78,8 +89,9 @@ function laneOf({ hasKeys }: RowOwner, { lane, notes }: Wait): number {
 async function bury(
   { queue, tasks, runtime }: RowOwner,
   { delivery: { exchange, routingKey, envelope }, notes, row }: Handled,
-  { reason, attempts }: Extract<Fate, { type: 'dead' }>,
+  dead: Dead,
 ): Promise<Wait | { type: 'done' }> {
+  const { reason, attempts } = dead;
   const late: BacklogAttributes = { late: true };
   const told = keepsOrder(envelope, row)
     ? { envelope: { ...envelope, ...late }, reason: `${reason}\n(${RUNS_LATE})` }
@@ -89,7 +101,6 @@ async function bury(
     return { type: 'done' };
   } catch (err) {
     runtime.logger.info({ err, ...messageFields(envelope) }, 'a dead letter waits for its queue');
-    const dead = { reason, attempts };
-    return { type: 'wait', lane: FREE_LANE, waitMs: BURY_AGAIN_MS, waitsFor: 'server', notes: { ...notes, dead } };
+    return waitForBurial(dead, notes, BURY_AGAIN_MS);
   }
 }

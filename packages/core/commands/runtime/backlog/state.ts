@@ -20,6 +20,8 @@ export interface WorkerState {
   keying?: string;
   /** Set while the processes of a new `keying` give the rows their keys. No call begins meanwhile. */
   rekeyingUntil?: number;
+  /** Until this time, rows may have been written with another `keying`. A key alone cannot keep the order of a stream meanwhile. */
+  mixedUntil?: number;
   /** The highest fencing token that a claim has drawn. */
   lastToken?: number;
 }
@@ -33,6 +35,10 @@ export interface Probing {
 
 /** A change of the state, in which `null` removes a field. */
 export type StateChange = { [Field in keyof WorkerState]?: WorkerState[Field] | null };
+
+export function withChange(state: WorkerState, change: StateChange): WorkerState {
+  return Object.fromEntries(Object.entries({ ...state, ...change }).filter(([, value]) => value !== null));
+}
 
 export const STATUSES = ['running', 'probing', 'held', 'paused'] as const;
 
