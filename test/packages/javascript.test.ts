@@ -86,7 +86,7 @@ test.each([
 });
 
 test.each([
-  ['the import', ['--eval', "import('tradewind')"], ['croner', 'zod']],
+  ['the import', ['--eval', "import('tradewind')"], ['acorn', 'croner', 'eslint-scope', 'zod']],
   ['--help', ['--help'], ['commander']],
 ])('%s loads no package that it does not use', (what, args, used) => {
   project.write('system.ts', "import 'tradewind';");

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { asCanary } from '@tradewind/host/canary.ts';
 import { aggregate, CallFailure, contract, id, on, post, service, versions, worker, z } from 'tradewind';
+import { expectLedgerToHold } from '../../../test/harness/endings.ts';
 import { SystemTestBed, type Replica } from '../../../test/harness/system-test-bed.ts';
 import type { DeclaredService } from '../services/service.ts';
 
@@ -43,17 +44,25 @@ const feed = service(contract('feed'), [on(catalog.PriceSet).send(market.Offer)]
 
 let bed: SystemTestBed;
 let front: Replica;
+/** The release of each service that has started last. */
+let latest: Map<string, DeclaredService>;
 /** The prices that have taken effect. */
 let offered: number[];
 let failing: Set<number>;
 
 beforeEach(async () => {
   bed = new SystemTestBed();
+  latest = new Map();
   offered = [];
   failing = new Set();
-  front = await bed.start(source);
+  front = await start(source);
 });
-afterEach(() => bed.stop());
+afterEach(() => expectLedgerToHold(bed, ...latest.values()).finally(() => bed.stop()));
+
+function start(declared: DeclaredService): Promise<Replica> {
+  latest.set(declared.name, declared);
+  return bed.start(declared);
+}
 
 function offer({ cents }: Price): void {
   if (failing.has(cents)) throw new Error(`no offer of ${cents}`);
@@ -66,7 +75,7 @@ async function setPrices(...all: number[]): Promise<void> {
 
 async function replaceFront(declared: DeclaredService): Promise<void> {
   await front.stop();
-  front = await bed.start(declared);
+  front = await start(declared);
 }
 
 const startCanary = (declared: DeclaredService) => bed.start(declared, { ports: (real) => asCanary(real, bed.clock) });
@@ -79,10 +88,10 @@ test('a command that fails for good only in a canary keeps its place', async () 
       return (offer(data), market.Offered(data));
     },
   });
-  await bed.start(feed);
+  await start(feed);
   // The memory queue prefers the process that has started first.
   const canary = await startCanary(service(market, [broken]));
-  await bed.start(offering);
+  await start(offering);
   await setPrices(1);
   await bed.clock.sleep(50);
   await setPrices(2);
@@ -103,8 +112,8 @@ test('a command that the receiver finds invalid lets no later one pass an earlie
       return (offer(data), strict.Offered(data));
     },
   });
-  await bed.start(service(strict, [slow]));
-  await bed.start(feed);
+  await start(service(strict, [slow]));
+  await start(feed);
   await setPrices(1, 200);
   await bed.clock.sleep(1_000);
   await setPrices(3);
@@ -122,20 +131,33 @@ describe('a command with a new field, for another service,', () => {
   const nextOffering = service(next, [worker(next.Offer, { run: (data) => (offer(data), next.Offered(data)) })]);
 
   test('keeps its place if the receiver is deployed three minutes later', async () => {
-    await bed.start(offering);
-    await bed.start(nextFeed);
+    await start(offering);
+    await start(nextFeed);
     await setPrices(1, 2);
     await bed.clock.sleep(3 * MINUTE_MS);
-    await bed.start(nextOffering);
+    await start(nextOffering);
     await bed.clock.sleep(MINUTE_MS);
+    expect(offered).toEqual([1, 2]);
+  });
+
+  test('gets its key from the release that can read it', async () => {
+    const limits = { each: { by: 'productId', atOnce: 1 } } as const;
+    await start(
+      service(market, [worker(market.Offer, { limits, run: (data) => (offer(data), market.Offered(data)) })]),
+    );
+    await start(nextFeed);
+    await setPrices(1, 2);
+    await bed.clock.sleep(3 * MINUTE_MS);
+    await start(service(next, [worker(next.Offer, { limits, run: (data) => (offer(data), next.Offered(data)) })]));
+    await bed.clock.sleep(3 * MINUTE_MS);
     expect(offered).toEqual([1, 2]);
   });
 
   test('runs once the older process is gone, however often that has got it', async () => {
     // The memory queue prefers the process that has started first.
-    const older = await bed.start(offering);
-    await bed.start(nextOffering);
-    await bed.start(nextFeed);
+    const older = await start(offering);
+    await start(nextOffering);
+    await start(nextFeed);
     await setPrices(1, 2);
     await bed.clock.sleep(90_000);
     await older.stop();
@@ -155,18 +177,18 @@ test("an aggregate's commands keep their order over a rollback of three minutes 
     ...shape,
     decide: { Offer: (data) => (offer(data), next.Offered({ ...data, unit: 'kg' })) },
   });
-  await bed.start(service(market, [older])).then((first) => first.stop());
-  await bed.start(feed);
-  const replica = await bed.start(service(next, [newer]));
+  await start(service(market, [older])).then((first) => first.stop());
+  await start(feed);
+  const replica = await start(service(next, [newer]));
   await setPrices(0);
   await bed.clock.sleep(1_000);
   await replica.stop();
-  const rolledBack = await bed.start(service(market, [older]));
+  const rolledBack = await start(service(market, [older]));
   await setPrices(1, 2);
   await bed.clock.sleep(3 * MINUTE_MS);
   await rolledBack.stop();
   await bed.clock.sleep(5_000);
-  await bed.start(service(next, [newer]));
+  await start(service(next, [newer]));
   await bed.clock.sleep(MINUTE_MS);
   expect(offered).toEqual([0, 1, 2]);
 });
@@ -177,13 +199,13 @@ describe('after a rollback that leaves rows of a newer version', () => {
 
   async function leaveRows(...all: number[]): Promise<Replica> {
     await replaceFront(nextSource);
-    const replica = await bed.start(newer);
+    const replica = await start(newer);
     failing.add(1);
     await setPrices(...all);
     await bed.clock.sleep(1_000);
     await replica.stop();
     failing.clear();
-    return bed.start(older);
+    return start(older);
   }
 
   test('later commands wait behind them, and the worker shows why', async () => {
@@ -195,7 +217,7 @@ describe('after a rollback that leaves rows of a newer version', () => {
     expect(body['workers']).toMatchObject([
       { waiting: { commands: 3 }, lastError: expect.stringContaining('message-from-the-future') },
     ]);
-    await bed.start(newer);
+    await start(newer);
     await bed.clock.sleep(5 * MINUTE_MS);
     expect(offered).toEqual([1, 2, 3]);
   });
@@ -205,7 +227,7 @@ describe('after a rollback that leaves rows of a newer version', () => {
     await bed.clock.sleep(11 * MINUTE_MS);
     await rolledBack.stop();
     await bed.clock.sleep(5_000);
-    await bed.start(newer);
+    await start(newer);
     await bed.clock.sleep(MINUTE_MS);
     expect(offered).toEqual([1, 2]);
   });
@@ -230,42 +252,42 @@ describe('releases with and without a key with atOnce: 1 keep the order', () => 
   }
 
   test('when the key is removed, or rolled back', async () => {
-    const first = await bed.start(keyed);
+    const first = await start(keyed);
     await failOnFirst();
     await setPrices(2);
     await bed.clock.sleep(1_000);
     await first.stop();
-    await bed.start(plain);
+    await start(plain);
     await expectOrder();
   });
 
   test('when the key is deployed again after a rollback', async () => {
-    const first = await bed.start(keyed);
+    const first = await start(keyed);
     await bed.clock.sleep(5_000);
     await first.stop();
-    const rolledBack = await bed.start(plain);
+    const rolledBack = await start(plain);
     await failOnFirst();
     await rolledBack.stop();
-    await bed.start(keyed);
+    await start(keyed);
     await setPrices(2);
     await expectOrder();
   });
 
   test('when the key allows more calls at once', async () => {
-    const first = await bed.start(keyed);
+    const first = await start(keyed);
     await failOnFirst();
     await setPrices(2);
     await bed.clock.sleep(1_000);
     await first.stop();
-    await bed.start(
+    await start(
       service(plainMarket, [on(catalog.PriceSet).run(offer, { limits: { each: { by: 'productId', atOnce: 5 } } })]),
     );
     await expectOrder();
   });
 
   test('when the older release has written a row after the newer one has started', async () => {
-    const older = await bed.start(plain);
-    await bed.start(keyed);
+    const older = await start(plain);
+    await start(keyed);
     await bed.clock.sleep(5_000);
     await failOnFirst();
     await older.stop();
@@ -274,7 +296,7 @@ describe('releases with and without a key with atOnce: 1 keep the order', () => 
   });
 
   test('when a canary adds the key', async () => {
-    await bed.start(plain);
+    await start(plain);
     await failOnFirst();
     await startCanary(keyed);
     await bed.clock.sleep(10_000);
@@ -284,9 +306,9 @@ describe('releases with and without a key with atOnce: 1 keep the order', () => 
 
   test('when the key changes while the older release still runs', async () => {
     const each = { by: ({ productId }: Price) => `product ${productId}`, atOnce: 1 } as const;
-    await bed.start(keyed);
+    await start(keyed);
     await failOnFirst();
-    const next = await bed.start(service(plainMarket, [on(catalog.PriceSet).run(offer, { limits: { each } })]));
+    const next = await start(service(plainMarket, [on(catalog.PriceSet).run(offer, { limits: { each } })]));
     await bed.clock.sleep(5_000);
     await next.stop();
     await setPrices(2);
@@ -300,8 +322,8 @@ test('a redriven command gets isLate in a worker of another service', async () =
     retries: { attempts: 1 },
     run: (data, { isLate }) => (offer(data), calls.push([data.cents, isLate]), market.Offered(data)),
   });
-  const receiver = await bed.start(service(market, [once]));
-  await bed.start(feed);
+  const receiver = await start(service(market, [once]));
+  await start(feed);
   await bed.clock.sleep(1_000);
   failing.add(1);
   await setPrices(1, 2);

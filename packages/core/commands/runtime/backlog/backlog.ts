@@ -8,23 +8,11 @@ import { attemptsOf, retryAfterError } from '@tradewind/tasks/settlement.ts';
 import type { AllBounds } from '../../../workers/limits.ts';
 import type { BacklogAttributes } from '../../engine-events.ts';
 import { isNotice } from '../../withdrawal.ts';
-import { isSentOnce } from '../senders.ts';
 import { CallWatch } from './call-watch.ts';
 import { Holder } from './holder.ts';
 import { noteMixedKeys, rekey } from './rekey.ts';
-import {
-  decideFate,
-  keepsOrder,
-  keyOf,
-  notesOf,
-  retryIfUnreadable,
-  toNewRow,
-  waitForBurial,
-  waitForTurn,
-  type Notes,
-  type Wait,
-} from './rows.ts';
-import { settleRow, type RowOwner } from './settle-row.ts';
+import { keyOf, mayBeOvertaken, notesOf, retryIfUnreadable, toNewRow, waitForTurn, type Notes } from './rows.ts';
+import { findFirstWait, settleRow, type RowOwner } from './settle-row.ts';
 import { CallSlots } from './slots.ts';
 import { isClosed } from './state.ts';
 import { StreamEntrance } from './stream-entrance.ts';
@@ -222,29 +210,13 @@ export class Backlog {
   async #keep(delivery: Delivery, { place }: Turn, given: DeliveryOutcome): Promise<DeliveryOutcome> {
     const outcome = retryIfUnreadable(given, delivery.envelope);
     if (outcome.type === 'done' || outcome.reason.startsWith('store-')) return outcome;
-    const wait = this.#findWait(delivery, place, outcome);
+    const wait = findFirstWait(this.#owner, delivery, place, outcome);
     if (!wait) return outcome;
     const row = toNewRow(delivery, place, wait);
     if (!isStorableText(row.id) || row.id.length > MAX_ID_LENGTH)
       return { type: 'dead', reason: `its id cannot be stored: ${outcome.reason}` };
     if (mayBeOvertaken(row)) row.waitMs = Math.max(row.waitMs, OVERTAKES_BY_MS);
-    if (this.#slots && (await this.#store(row))) return DONE;
-    if (outcome.type === 'dead') return outcome;
-    const { delayMs, ...undelayed }: Retry = outcome;
-    return delayMs ? outcome : undelayed;
-  }
-
-  /** @returns undefined if the queue is to settle the message */
-  #findWait(delivery: Delivery, place: Place | undefined, outcome: DeliveryOutcome): Wait | undefined {
-    const { runtime, isCanary } = this.#ports;
-    const notes = notesOf(delivery, place);
-    const fate = decideFate(outcome, notes, runtime);
-    if (fate.type === 'done') return undefined;
-    // Only the dead letter of a row is told that it runs late.
-    if (fate.type === 'dead')
-      return keepsOrder(delivery.envelope) && !isCanary ? waitForBurial(fate, notes, 0) : undefined;
-    // A command that could not be read has no key yet. It gets one from the process that can read it.
-    return this.policy.place && !place ? { ...fate, lane: FREE_LANE } : fate;
+    return this.#slots && (await this.#store(row)) ? DONE : forQueue(outcome);
   }
 
   /** The row of a long call stands in for its message, and is held by this process from the start. @returns false if the call ends first */
@@ -303,7 +275,9 @@ function isKeptAnyway({ resent, series }: Envelope & BacklogAttributes): boolean
   return resent === true || series !== undefined;
 }
 
-function mayBeOvertaken({ id, inOrder, isSerial, series, task }: NewRow): boolean {
-  const isLinked = (task.envelope as BacklogAttributes).serial === true;
-  return (inOrder || isSerial === true || series !== undefined) && isSentOnce(id) && !isLinked;
+/** A queue would repeat a retry without a delay at once, so that gets the queue's own delay. */
+function forQueue(outcome: DeliveryOutcome): DeliveryOutcome {
+  if (outcome.type !== 'retry') return outcome;
+  const { delayMs, ...undelayed }: Retry = outcome;
+  return delayMs ? outcome : undelayed;
 }

@@ -141,6 +141,11 @@ export function toNewRow(
   };
 }
 
+export function mayBeOvertaken({ id, inOrder, isSerial, series, task }: NewRow): boolean {
+  const isLinked = (task.envelope as BacklogAttributes).serial === true;
+  return (inOrder || isSerial === true || series !== undefined) && isSentOnce(id) && !isLinked;
+}
+
 /** A row keeps the message that was sent first. A copy that follows its original is the later one, whatever the clocks say. */
 function sentAtOf({ id, time, follows }: Sent['envelope']): number {
   return follows === id ? Number.MAX_SAFE_INTEGER : Date.parse(time) || 0;

@@ -1,6 +1,6 @@
 import { messageFields } from '@tradewind/chassis/log-fields.ts';
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
-import { type ClaimedRow } from '@tradewind/event-store/backlog.ts';
+import { FREE_LANE, type ClaimedRow } from '@tradewind/event-store/backlog.ts';
 import type { Delivery, DeliveryOutcome, Tasks } from '@tradewind/tasks/port.ts';
 import type { BacklogAttributes } from '../../engine-events.ts';
 import type { Holder } from './holder.ts';
@@ -9,6 +9,7 @@ import {
   isRetryLane,
   keepsOrder,
   keyOf,
+  notesOf,
   toNewRow,
   waitForTurn,
   retryIfUnreadable,
@@ -66,6 +67,23 @@ export async function settleRow(owner: RowOwner, handled: Handled): Promise<void
     return holder.settle(id, { remove: [id], replace: [toNewRow(keepInLine(handled, newPlace), newPlace, wait)] });
   const { waitMs, waitsFor } = wait;
   holder.settle(id, { putBack: [{ id, lane: laneOf(owner, wait), waitMs, waitsFor, notes: wait.notes }] });
+}
+
+/** Decides how the command of a message waits in a new row. @returns undefined if its queue is to settle the message */
+export function findFirstWait(
+  { runtime, isCanary, hasPlaces }: RowOwner,
+  delivery: Delivery,
+  place: Place | undefined,
+  outcome: DeliveryOutcome,
+): Wait | undefined {
+  const notes = notesOf(delivery, place);
+  const fate = decideFate(outcome, notes, runtime);
+  if (fate.type === 'done') return undefined;
+  // Only the dead letter of a row is told that it runs late.
+  if (fate.type === 'dead')
+    return keepsOrder(delivery.envelope) && !isCanary ? waitForBurial(fate, notes, 0) : undefined;
+  // A command that could not be read has no key yet. It gets one from the process that can read it.
+  return hasPlaces && !place ? { ...fate, lane: FREE_LANE } : fate;
 }
 
 /** Returns the place that the handler has found for a row, unless the row has it already. */
