@@ -60,7 +60,7 @@ test(`the hotel under \`serve\` is upgraded from ${release.name} under load, aft
   const beganAt = new Date();
   await phase('The rollout', () => system.roll(current));
   expect(await formats()).toEqual([FORMAT, FORMAT, FORMAT]);
-  if (format < FORMAT) await phase(`A process of ${release.name} starts again`, () => expectPause(released));
+  if (format < FORMAT) await phase(`A process of ${release.name} starts again`, () => expectRefusal(released));
   else await phase(`A rollback to ${release.name}`, () => system.roll(released));
   const visits = await stopLoad();
 
@@ -82,17 +82,15 @@ test(`the hotel under \`serve\` is upgraded from ${release.name} under load, aft
   if (format < FORMAT) await expectRollbackToBeRefused(system, released);
 }, 600_000);
 
-async function expectPause(released: Project): Promise<void> {
-  const late = released.with({ PORT: '0' }).start('serve');
-  bed.defer(() => late.stop('SIGKILL'));
-  await late.waitUntil('it takes the fence for a pause', () => (late.out + late.err).includes('asked for a pause'));
+async function expectRefusal(released: Project): Promise<void> {
+  expect(await released.with({ PORT: '0' }).start('serve').ended).toMatchObject({
+    code: 2,
+    err: expect.stringContaining(`has the format ${FORMAT}, and this release of Tradewind writes ${format}`),
+  });
 }
 
 async function expectRollbackToBeRefused(system: ServedSystem, released: Project): Promise<void> {
   say(`A rollback to ${release.name} is refused`);
   await Promise.all(system.processes.map((each) => each.stop()));
-  expect(await released.with({ PORT: '0', START_WITHIN_MS: '5000' }).start('serve').ended).toMatchObject({
-    code: 1,
-    err: expect.stringContaining('an earlier release of Tradewind cannot write'),
-  });
+  await expectRefusal(released);
 }

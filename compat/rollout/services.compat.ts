@@ -11,6 +11,7 @@ import { generateServerFiles } from '@tradewind/run/compose/servers/generate.ts'
 import { openBrokers } from '@tradewind/run/running-system/brokers.ts';
 import type { ConnectionInfo } from '@tradewind/run/running-system/connection-info.ts';
 import { openLedger } from '@tradewind/run/running-system/ledger.ts';
+import { localKeysUrl } from '@tradewind/run/running-system/personal-keys.ts';
 import { countAttempts } from '@tradewind/shop/load/attempts.ts';
 import { findOrders } from '@tradewind/shop/load/find-orders.ts';
 import { acknowledgedOrders } from '@tradewind/shop/load/load-run.ts';
@@ -120,7 +121,7 @@ async function startShop(bed: Bed) {
   const servers = toServerConnections(access, generated, 'kafkajs');
   return {
     ...(await prepareShop(bed, { run: RUN, versions: [release, today], servers })),
-    reach: toConnectionInfo(shop, access),
+    reach: { ...toConnectionInfo(shop, access), personalKeys: localKeysUrl(bed.folder) },
   };
 }
 

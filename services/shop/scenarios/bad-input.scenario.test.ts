@@ -86,6 +86,11 @@ function isProblem({ status, headers, body }: Reply, method: string, target: str
   expect([...Object.keys(documented), ...BEFORE_ANY_ROUTE]).toContain(code);
 }
 
+/** A refusal by a service's own rules is stored under the request's idempotency key, and changes nothing else. */
+function expectStoredRefusals(service: string, count: number): void {
+  before[`${service}.public.answers`]! += count;
+}
+
 const orders = (bodies: unknown[], status: number, code: string): Case[] =>
   bodies.map((body) => ['POST', '/orders', { body }, status, code]);
 
@@ -214,6 +219,7 @@ test('ids of other characters, or too long, are invalid', async () => {
 });
 
 test('an order that makes no sense is refused for what is wrong with it', async () => {
+  expectStoredRefusals('orders', 7);
   const two = (first: string, second: string) =>
     order({ lines: [first, second].map((productId) => ({ productId, quantity: 1 })) });
   await refused([
@@ -280,6 +286,7 @@ test('money is whole minor units, from nothing to 10^15, of one currency', async
 });
 
 test('customers and products are registered once, changed only where they are, and never below what is used', () => {
+  expectStoredRefusals('customers', 1);
   const eur = (amount: number) => ({ amount, currency: 'EUR' });
   const named = (name: string) =>
     [
