@@ -7,6 +7,7 @@ import type { SystemMemory } from '@tradewind/core/services/runtime/memory-ports
 import type { DeclaredService } from '@tradewind/core/services/service.ts';
 import type { StoredEvent } from '@tradewind/event-store/memory/durable.ts';
 import type { Timer } from '@tradewind/event-store/port.ts';
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import type { Envelope } from '@tradewind/messages/envelope.ts';
 import { decodeMessage } from '@tradewind/log/message.ts';
 import { sourceOf, topicsOfEvents } from '@tradewind/messages/names.ts';
@@ -58,6 +59,8 @@ export function checkWait(durable: SystemMemory, wait: Wait, until: number): Bre
   const own = durable
     .of(definition.contract.service)
     .store.events.filter(({ event }) => event.subject === `${definition.name}-${id}`);
+  // A saga's timer still lists a wait that has ended, as long as another one alongside it is open.
+  if (until === Infinity && own.some(({ event }) => isEndOf(step, event))) return [];
   const causeAt = findCause(own, read)?.at ?? Infinity;
   const taken = new Set(own.map(({ event }) => event.causationid));
   const inputs = new SagaInputs(definition);
@@ -86,6 +89,10 @@ export function listPublished(durable: SystemMemory, definition: SagaDefinition)
 function findCause(own: StoredEvent[], read: StoredEvent[]): StoredEvent | undefined {
   const start = own.find(({ event }) => event.type.startsWith('tradewind.engine.saga-started.'));
   return read.find(({ event }) => event.id === start?.event.causationid) ?? start;
+}
+
+function isEndOf(step: string, { type, data }: Envelope): boolean {
+  return type.startsWith('tradewind.engine.saga-step-done.') && asRecord(data)['step'] === step;
 }
 
 function endsWait(inputs: SagaInputs, event: Envelope, { id, step }: Wait): boolean {

@@ -21,14 +21,17 @@ const namesOf = ({ breaches }: { breaches: Breach[] }) => [...new Set(breaches.m
 describe('a payment that is read before its order', () => {
   const order = z.object({ orderId: z.string() });
   const orders = contract('orders', { commands: { Place: order }, events: { Placed: order } });
-  const billing = contract('billing', { commands: { Pay: order }, events: { Paid: order } });
+  const billing = contract('billing', {
+    commands: { Pay: order, Ship: order },
+    events: { Paid: order, Shipped: order },
+  });
   const desk = contract('desk', {});
   const lag: Fault = { kind: 'topic-lag', at: 0, service: 'orders', lagMs: 2_000, ms: 1_000 };
 
   const shop = (reader: Part[], paths = ['/orders', '/payments']) => {
     const stateless = { id: 'orderId', initial: {}, evolve: {} } as const;
     const carts = aggregate(orders, 'cart', { ...stateless, decide: { Place: orders.Placed } });
-    const bills = aggregate(billing, 'bill', { ...stateless, decide: { Pay: billing.Paid } });
+    const bills = aggregate(billing, 'bill', { ...stateless, decide: { Pay: billing.Paid, Ship: billing.Shipped } });
     const services = [
       service(orders, [carts, post('/orders', orders.Place)]),
       service(billing, [bills, post('/payments', billing.Pay)]),
@@ -49,6 +52,14 @@ describe('a payment that is read before its order', () => {
     expect([breaches, story.join('\n')]).toEqual([[], expect.stringContaining('confirmed')]);
     expect((await play(shop(waiting({ ...options, early: true })), [lag])).breaches).toEqual([]);
     expect((await play(shop(waiting(options), ['/payments', '/orders']), [lag])).breaches).toEqual([]);
+  });
+
+  test('is not missed if it comes again while the saga still waits for something else', async () => {
+    const both = saga(desk, 'order', { input: order, id: 'orderId' })
+      .startOn(orders.Placed, (data) => data, { from: 'beginning' })
+      .waitFor(billing.Paid, { key: 'orderId' })
+      .waitFor(billing.Shipped, { key: 'orderId', alongside: true });
+    expect((await play(shop([both], ['/orders', '/payments', '/payments']), [])).breaches).toEqual([]);
   });
 
   test.each([
