@@ -2,6 +2,7 @@ import { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
 import { storeUnreadyReasons } from '@tradewind/chassis/service.ts';
 import type { CreatedPart, PartContext } from '../parts/part.ts';
 import { firstOf } from '../tenants/tenants.ts';
+import { codeOf } from './code.ts';
 import { parkingKey } from './consumer/fold-or-park.ts';
 import { copiesRoute } from './copies-route.ts';
 import type { View, ViewReader } from './declared-view.ts';
@@ -27,6 +28,8 @@ export function createView(view: View, context: PartContext): CreatedPart<ViewRe
   const running: RunningView = {
     ...model,
     view,
+    // Reading the code can block the process for a second, which would end the open transactions of a start.
+    code: codeOf({ view, service: model.service }),
     store,
     firstTenant: firstOf(context.tenants),
     replacedGroup: view.replaces?.group,

@@ -1,6 +1,7 @@
 import type { ServiceRuntime } from '@tradewind/chassis/service.ts';
 import type { Parking } from '@tradewind/log/parking/parking.ts';
 import type { Log } from '@tradewind/log/port.ts';
+import type { DeclaredCode } from '../parts/code/history.ts';
 import type { Expiries } from '../retention/history.ts';
 import type { Staleness } from './consumer/staleness.ts';
 import type { WriterParts } from './consumer/writer.ts';
@@ -17,6 +18,7 @@ export interface RunningView extends WriterParts {
     'kind' | 'revision' | 'declaredAt' | 'name' | 'storedAs' | 'version' | 'by' | 'indexes' | 'columns' | 'fold' | 'row'
   >;
   service: string;
+  code: DeclaredCode;
   /** The consumer group of the hand-written read model that the view replaces. */
   replacedGroup?: string | undefined;
   /** The tenant that owns the rows without a tenant. */

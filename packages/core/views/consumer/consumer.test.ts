@@ -5,6 +5,7 @@ import { memoryParkingLot } from '@tradewind/log/parking/memory/lot.ts';
 import { Parking } from '@tradewind/log/parking/parking.ts';
 import { pino } from 'pino';
 import { Registry } from 'prom-client';
+import { codeOf } from '../code.ts';
 import { VirtualClock } from '../../../../test/harness/virtual-clock.ts';
 import { billing, takings } from '../conformance/hotel.ts';
 import { ViewTestBed } from '../conformance/test-bed.ts';
@@ -37,6 +38,7 @@ async function setUp(charges: number[], streams = ['a']) {
     const live = new LiveConsumer({
       view,
       service: 'desk',
+      code: codeOf({ view, service: 'desk' }),
       store: watched,
       catalogues,
       log: bed.log,

@@ -4,7 +4,6 @@ import type { LogRecord } from '@tradewind/log/port.ts';
 import { isUnreadable, refuseUnreadable } from '@tradewind/log/unreadable.ts';
 import { firstHistory } from '../../parts/code/history.ts';
 import { isHistory } from '../../retention/history.ts';
-import { codeOf } from '../code.ts';
 import { foldOrPark } from '../consumer/fold-or-park.ts';
 import { GenerationWriter } from '../consumer/writer.ts';
 import { indexNamesOf } from '../indexes/indexes.ts';
@@ -192,7 +191,7 @@ export class Build {
           ...is,
           by: [...by],
           indexes: names.length > 0 ? names : undefined,
-          code: is.code ?? firstHistory(codeOf(this.#running)),
+          code: is.code ?? firstHistory(this.#running.code),
         },
         `${storedAs}.v${version}`,
       ),

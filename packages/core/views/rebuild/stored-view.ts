@@ -1,4 +1,3 @@
-import { codeOf } from '../code.ts';
 import { indexNamesOf } from '../indexes/indexes.ts';
 import type { Gap } from '../life-cycle/gap.ts';
 import { countBehind, listUnread, readEnds, type Unread } from '../life-cycle/positions.ts';
@@ -37,7 +36,7 @@ function storedCodeOf(running: RunningView, own: Generations): StoredCode {
   return {
     history: own.code,
     otherIndexes: describeOtherIndexes(view, own),
-    declared: () => codeOf(running),
+    declared: () => running.code,
     changeHistory: (to) => catalogues.change((is) => ({ ...is, code: to(is.code) })),
     wouldLoseRows: () => wouldLackEvents(running, view.fold.folds),
     discardRows: () => catalogues.change((is) => dropIfUnusedSince(is, Infinity)),
