@@ -23,7 +23,7 @@ export async function openFolder(root: string): Promise<Bucket> {
   const server = createServer((request, response) => {
     response.setHeaders(new Headers(CORS));
     const file = links.get(`${request.method} ${request.url}`);
-    if (!file) return void response.writeHead(request.method === 'OPTIONS' ? 204 : 403).end();
+    if (!file) return void response.writeHead(request.method === 'OPTIONS' ? 204 : 404).end();
     const serving = request.method === 'PUT' ? store(root, file, request, response) : send(root, file, response);
     serving.catch(() => response.destroy());
   });

@@ -1,3 +1,4 @@
+import { asRecord } from '@tradewind/messages/as-record.ts';
 import type { System } from '@tradewind/core/systems/system.ts';
 import pg from 'pg';
 import { SystemOnPostgres } from '../harness/system-on-postgres.ts';
@@ -108,6 +109,14 @@ export function onPostgres(system: System): Stage & Pick<SystemOnPostgres, 'chec
   };
 }
 
+/** An event that a saga keeps has the time up to which it counts, which differs by the stage's clock. */
+function withoutTimes(event: StoredEvent): StoredEvent {
+  const { beforeStart, ...data } = asRecord(event.data);
+  return beforeStart ? { ...event, data: { ...data, beforeStart: { ...asRecord(beforeStart), until: 0 } } } : event;
+}
+
 function inOrder(events: StoredEvent[]): StoredEvent[] {
-  return events.toSorted((a, b) => (a.stream === b.stream ? a.version - b.version : a.stream < b.stream ? -1 : 1));
+  return events
+    .map(withoutTimes)
+    .toSorted((a, b) => (a.stream === b.stream ? a.version - b.version : a.stream < b.stream ? -1 : 1));
 }

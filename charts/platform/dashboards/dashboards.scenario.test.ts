@@ -13,8 +13,8 @@ describeWith('prometheus', () => {
   }, 90_000);
   afterAll(() => platform.stop());
 
-  test('every panel shows something when all services are one process', async () => {
-    expect(await findSilentPanels(platform)).toEqual([]);
+  test('every panel shows something when all services are one process, except that which compares replicas', async () => {
+    expect(await findSilentPanels(platform)).toEqual([expect.stringMatching(/^Share of the traffic /)]);
   });
 
   test("the ledger's verdict shows once there is one", async () => {

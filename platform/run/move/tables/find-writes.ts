@@ -9,9 +9,14 @@ import { EVENTS } from './pair.ts';
 const OF_STORE = /^public\.(relay_\w+|outbox_(log|tasks)|published_ahead|pinned_partitions|snapshots)$/;
 const OF_CONSUMERS = /^(views\.|projections\.(states|streams|kept)$|parking\.groups$)/;
 /** The tables of a store from which a service deletes old rows, and the one that it also keeps its own notes in. */
-const PRUNED = ['public.inbox', 'public.answers'];
+const ANSWERS = 'public.answers';
+const PRUNED = ['public.inbox', ANSWERS];
 const LEVELS = 'public.levels';
-const IS_NO_NOTE = `not ${sqlOfKinds((kind) => kind.isWrittenAtStart)}`;
+/** A store's own notes are no data, and neither is the stored answer to a request that was refused. */
+const IS_DATA = new Map([
+  [LEVELS, `not ${sqlOfKinds((kind) => kind.isWrittenAtStart)}`],
+  [ANSWERS, 'status < 400'],
+]);
 
 /** Finds a table with rows that no migration has written, in a database that no move has reserved. */
 export async function findData(target: Session): Promise<string | undefined> {
@@ -50,6 +55,6 @@ function selectDataTables(catalog: Catalog, condition: string): { table: Table; 
     .filter(({ name }) => !OF_CONSUMERS.test(name) && !(isStore && OF_STORE.test(name)))
     .map((table) => ({
       table,
-      condition: isStore && table.name === LEVELS ? `${condition} and ${IS_NO_NOTE}` : condition,
+      condition: isStore && IS_DATA.has(table.name) ? `${condition} and ${IS_DATA.get(table.name)}` : condition,
     }));
 }
