@@ -46,6 +46,11 @@ test('a key may be overtaken by another of its partition, as after a redrive', (
   expect(explainRow(appending, [lane('ab', (letter) => letter)], row('ba'))).toBe('possible');
 });
 
+test('among many events of one partition, a row is not wrong because another key has overtaken one', () => {
+  const [a, b, c] = ['a'.repeat(30), 'b'.repeat(30), 'c'.repeat(30)];
+  expect(explainRow(appending, [lane(a + b + c, (letter) => letter)], row(a + c + b))).toBe('unknown');
+});
+
 test('with too many orders to try, a wrong row is found only if the order does not matter', () => {
   const many = [lane('a'.repeat(40)), lane('b'.repeat(40))];
   expect(explainRow(sorting, many, row('wrong'))).toBe('impossible');

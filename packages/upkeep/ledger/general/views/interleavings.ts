@@ -28,8 +28,8 @@ export function foldStep(fold: Fold, envelope: Envelope, row: Row, onFailure?: (
 
 /**
  * Checks whether some order of a row's events gives the stored row. If there are too many orders to try, it tries only
- * the order of timestamps, one order with each partition last, and those that begin with a maker of the row. If those all give the same
- * row, the order is assumed not to matter; otherwise the answer is `unknown`.
+ * the order of timestamps, one order with each partition last, one that begins with the row's maker, and one in which a key is
+ * overtaken. If those all give the same row, the order is assumed not to matter; otherwise the answer is `unknown`.
  * @param start the row before these events.
  */
 export function explainRow(
@@ -39,7 +39,8 @@ export function explainRow(
   start: Row = null,
 ): 'possible' | 'impossible' | 'unknown' {
   const orders = [byTime(partitions), ...partitions.map((_, first) => rotated(partitions, first))];
-  if (start === null) orders.push(...makersOf(fold, partitions).map((maker) => makerFirst(maker, partitions)));
+  if (start === null) orders.push(makerFirst(fold, partitions));
+  orders.push(oldestKeyLast(partitions));
   const rows = new Set<Row>();
   for (const order of orders) {
     let row = start;
@@ -52,7 +53,7 @@ export function explainRow(
   return found === 'unknown' && rows.size === 1 ? 'impossible' : found;
 }
 
-export function* byTime(lanes: Lane[]): Generator<Envelope> {
+export function* byTime(lanes: Lane[]): Iterable<Envelope> {
   const heads = lanes.map((lane) => ({ lane, index: 0, envelope: lane.at(0) }));
   const timeOf = ({ envelope }: (typeof heads)[number]) => (envelope ? Date.parse(envelope.time) : Infinity);
   for (;;) {
@@ -63,31 +64,27 @@ export function* byTime(lanes: Lane[]): Generator<Envelope> {
   }
 }
 
-/**
- * Finds the first event that makes the row. If an event of its own key has found no row before it, then the first maker of another key
- * is given too: a view takes that one for the cause of the waiting event if their times are close.
- */
-function makersOf(fold: Fold, lanes: Lane[]): Envelope[] {
-  const makesRow = (event: Envelope) => foldStep(fold, event, null) !== null;
-  const first = byTime(lanes).find(makesRow);
-  if (!first) return [];
-  const oldest = byTime(lanes).find((event) => shareKey(event, first));
-  const other = oldest?.id !== first.id && byTime(lanes).find((event) => !shareKey(event, first) && makesRow(event));
-  return other ? [first, other] : [first];
-}
-
 /** Gives the events by time, except that those of other keys wait for the one that makes the row, as they may in a view. */
-function* makerFirst(maker: Envelope, lanes: Lane[]): Iterable<Envelope> {
+function* makerFirst(fold: Fold, lanes: Lane[]): Iterable<Envelope> {
   let waiting: Envelope[] | undefined = [];
   for (const event of byTime(lanes)) {
     if (!waiting) yield event;
-    else if (!shareKey(event, maker)) waiting.push(event);
-    else if (event.id !== maker.id) yield event;
+    else if (foldStep(fold, event, null) === null) waiting.push(event);
     else {
-      yield* [event, ...waiting];
+      const isOwn = (other: Envelope) => shareKey(other, event);
+      yield* [...waiting.filter(isOwn), event, ...waiting.filter((each) => !isOwn(each))];
       waiting = undefined;
     }
   }
+  yield* waiting ?? [];
+}
+
+/** Gives the events by time, except that those of the oldest event's key come last, as if they had been parked. */
+function* oldestKeyLast(lanes: Lane[]): Iterable<Envelope> {
+  const [oldest] = byTime(lanes);
+  if (!oldest) return;
+  for (const isOldest of [false, true])
+    for (const event of byTime(lanes)) if (shareKey(event, oldest) === isOldest) yield event;
 }
 
 function shareKey(a: Envelope, b: Envelope): boolean {
