@@ -153,7 +153,11 @@ test('status is told by a Job in the cluster, and by each pod that is reached', 
     runTradewind(folder, ['status', ...more], { env: { TOPOLOGY: 'kubernetes', KUBECTL_FOLDER: folder } });
   const { code, out, err } = await status('--json');
   expect({ code, err }).toEqual({ code: 1, err: '' });
-  expect(JSON.parse(out)).toEqual({ ...summary, processes: [{ process: 'pod-1', error: expect.any(String) }] });
+  expect(JSON.parse(out)).toEqual({
+    ...summary,
+    processes: [{ process: 'pod-1', error: expect.any(String) }],
+    incidents: [expect.objectContaining({ kind: 'service-unready', services: ['orders'] })],
+  });
   expect((await status()).out).toMatch(/^SERVICE +STATE\norders +unready$[^]*^PROCESS +STATE\npod-1 +\S+/m);
 });
 

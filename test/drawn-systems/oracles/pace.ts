@@ -74,12 +74,21 @@ function* judgeUrgency(observed: Observed, part: Caller, first: Call, calls: Cal
 
 /** Lists the calls of one call's key, or of its reaction's stream. They wait for each other, and share the highest priority. */
 function listInLine({ design }: Observed, part: Caller, call: Call, calls: Call[]): Call[] {
-  const source = part.kind === 'reaction' && part.order !== 'any' ? partNamed(design, part.on) : undefined;
+  const stream = streamOf(design, part, call);
   return calls.filter(
     (other) =>
       (part.limits?.each !== undefined && keyOf(part, other) === keyOf(part, call)) ||
-      (source?.kind === 'aggregate' && other.data[source.id] === call.data[source.id]),
+      (stream !== undefined && streamOf(design, part, other) === stream),
   );
+}
+
+/** Names the stream whose order a call keeps. A worker's call has one if a reaction has sent its command. */
+function streamOf(design: Observed['design'], part: Caller, { data }: Call): string | undefined {
+  const hasSent = ({ name, sends, on }: Reaction) =>
+    sends?.to === part.name && data.path.endsWith(`>${sends.maps ? name : on}`);
+  const reaction = part.kind === 'reaction' ? part : partsOf(design, 'reaction').find(hasSent);
+  const source = reaction && reaction.order !== 'any' ? partNamed(design, reaction.on) : undefined;
+  return source?.kind === 'aggregate' ? `${source.name} ${data[source.id]}` : undefined;
 }
 
 /** The time is known only for a command that follows straight from the event of a request. */
