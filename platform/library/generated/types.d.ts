@@ -1759,6 +1759,8 @@ declare module 'tradewind/internal/core/commands/runtime/backlog/turn.ts' {
     readonly waitedForEarlierMs?: number | undefined;
     /** The handler sets this once it has read the command. */
     place?: Place | undefined;
+    /** The handler sets this once the command's predecessor has ended. */
+    isNextOfStream?: boolean | undefined;
     /** A number that is higher than that of each earlier claim of the worker, if each of its calls has a row. */
     readonly fencingToken?: number | undefined;
     /** The handler sets this if it ends before its call, as at a stop. It resolves when that call has returned. */
