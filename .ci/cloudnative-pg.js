@@ -7,8 +7,8 @@ import { parse, parseAllDocuments } from 'yaml';
 
 // Checks what the chart renders for CloudNativePG against the CRDs in its makers' Go modules. It needs go and helm.
 
-// The package cache lacks 1.30.3, which Tradewind installs. Only the schemas are read here, and no operator runs.
-const OPERATOR = 'github.com/cloudnative-pg/cloudnative-pg@v1.30.2';
+// The package cache lacks the plugin's 0.16.0, which Tradewind installs. Only the schemas are read here, and no operator runs.
+const OPERATOR = 'github.com/cloudnative-pg/cloudnative-pg@v1.31.0';
 const PLUGIN = 'github.com/cloudnative-pg/plugin-barman-cloud@v0.15.0';
 const KINDS = {
   Cluster: OPERATOR,

@@ -1,6 +1,6 @@
 # The image of the command line, the console, the load generator and the operator.
 # It leaves out npm's embedded PostgreSQL and the SDK of `tradewind mcp`, which no pod or Job starts.
-FROM node:26-bookworm-slim AS code
+FROM node:26-trixie-slim AS code
 WORKDIR /app
 COPY . .
 # The charts' values, and the command line when it runs Jobs, refer to the two entry points by these paths.
@@ -11,7 +11,7 @@ RUN echo "import '../../services/shop/cli.ts';" >platform/cli/main.ts \
 FROM code AS manifests
 RUN find . -type f ! -name package.json ! -name package-lock.json ! -name .npmrc -delete
 
-FROM node:26-bookworm-slim AS modules
+FROM node:26-trixie-slim AS modules
 WORKDIR /app
 COPY --from=manifests /app .
 RUN --mount=type=cache,target=/root/.npm \
@@ -43,7 +43,7 @@ RUN node --max-semi-space-size=2 --heap-growing-percent=25 --liftoff-only platfo
 
 # For `skaffold dev` only. The user owns the files, so that skaffold can replace changed ones. A pod starts from its bundle, and restarts
 # from the source after a change.
-FROM node:26-bookworm-slim AS development
+FROM node:26-trixie-slim AS development
 ENV NODE_ENV=production NODE_COMPILE_CACHE=/app/.compiled TRADEWIND_BUNDLES=/app/platform/.bundles PATH=/app/operator:$PATH
 WORKDIR /app
 COPY --from=modules --chown=1000:1000 /app .
@@ -57,7 +57,7 @@ EXPOSE 8080 9090
 ENTRYPOINT ["node"]
 CMD ["--max-semi-space-size=6", "platform/cli/main.ts", "--help"]
 
-FROM node:26-bookworm-slim
+FROM node:26-trixie-slim
 ENV NODE_ENV=production NODE_COMPILE_CACHE=/app/.compiled PATH=/app/operator:$PATH
 WORKDIR /app
 COPY --from=modules /app .

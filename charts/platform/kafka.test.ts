@@ -15,8 +15,8 @@ interface Kafka {
   };
 }
 
-/** Versions that Strimzi 1.2 runs. */
-const KNOWN = ['4.2.0', '4.2.1', '4.3.0', '4.3.1'];
+/** Versions that Strimzi 1.2 to 1.4 all run. */
+const KNOWN = ['4.3.0', '4.3.1'];
 const restricted = {
   allowPrivilegeEscalation: false,
   runAsNonRoot: true,

@@ -5,6 +5,8 @@ interface InCluster extends Record<string, unknown> {
   cluster: { name: string };
   inRoles?: string[];
   passwordSecret?: { name: string };
+  owner?: string;
+  permissions?: { connect: { name: string }[] };
 }
 
 /** Lists the connection strings in Secrets for which CloudNativePG would lack the database, the role, the password or the right. */
@@ -23,11 +25,12 @@ export function findRefusedLogins(manifests: Manifest[]): string[] {
         .find((spec) => spec.name === name && `${spec.cluster.name}-rw` === hostname);
     const database = pathname.slice(1);
     const { inRoles = [], passwordSecret } = { ...find('DatabaseRole', username) };
-    const isAdmitted = username === 'ledger' || [username, ...inRoles].includes(database);
-    return !(
-      isAdmitted &&
-      find('Database', database) &&
-      secrets.get(passwordSecret?.name ?? '')?.['password'] === password
-    );
+    const roles = [username, ...inRoles];
+    const passesHba = username === 'ledger' || roles.includes(database);
+    const { owner, permissions } = { ...find('Database', database) };
+    const granted = [owner, ...(permissions?.connect ?? []).map(({ name }) => name)];
+    const mayConnect = roles.some((role) => granted.includes(role));
+    const hasPassword = secrets.get(passwordSecret?.name ?? '')?.['password'] === password;
+    return !(passesHba && mayConnect && hasPassword);
   });
 }

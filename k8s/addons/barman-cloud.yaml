@@ -1,5 +1,5 @@
-# A patch of the Deployment barman-cloud. CloudNativePG's operator fails over only while this plugin answers, and only one of its pods
-# gets ready. So that pod prefers a node without databases, and is replaced as soon as its node counts as lost.
+# A patch of the Deployment barman-cloud. CloudNativePG's operator fails over only while this plugin answers.
+# So its pod prefers a node without databases, and is replaced as soon as its node counts as lost.
 spec:
   template:
     spec:

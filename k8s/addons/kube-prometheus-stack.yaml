@@ -20,8 +20,6 @@ grafana:
         exemplarTraceIdDestinations:
           - { name: trace_id, urlDisplayLabel: Open in the console, url: "http://127.0.0.1:8080/console#trace=$${__value.raw}" }
   sidecar:
-    # The stack's own choice, 1.30.10, is marked as broken by its makers, and so is 1.30.11.
-    image: { tag: 1.30.9 }
     datasources:
       defaultDatasourceEnabled: false
     dashboards:

@@ -10,6 +10,10 @@ spec:
   name: customers
   owner: customers
   databaseReclaimPolicy: retain
+  permissions:
+    connect:
+      - name: ledger
+        type: grant
 ---
 apiVersion: postgresql.cnpg.io/v1
 kind: Database
@@ -22,6 +26,10 @@ spec:
   name: inventory
   owner: inventory
   databaseReclaimPolicy: retain
+  permissions:
+    connect:
+      - name: ledger
+        type: grant
 ---
 apiVersion: postgresql.cnpg.io/v1
 kind: Database
@@ -34,6 +42,10 @@ spec:
   name: notifications
   owner: notifications
   databaseReclaimPolicy: retain
+  permissions:
+    connect:
+      - name: ledger
+        type: grant
 ---
 apiVersion: postgresql.cnpg.io/v1
 kind: Database
@@ -46,6 +58,10 @@ spec:
   name: order_history
   owner: order_history
   databaseReclaimPolicy: retain
+  permissions:
+    connect:
+      - name: ledger
+        type: grant
 ---
 apiVersion: postgresql.cnpg.io/v1
 kind: Database
@@ -58,6 +74,10 @@ spec:
   name: orders
   owner: orders
   databaseReclaimPolicy: retain
+  permissions:
+    connect:
+      - name: ledger
+        type: grant
 ---
 apiVersion: postgresql.cnpg.io/v1
 kind: Database
@@ -70,6 +90,10 @@ spec:
   name: payments
   owner: payments
   databaseReclaimPolicy: retain
+  permissions:
+    connect:
+      - name: ledger
+        type: grant
 ---
 apiVersion: postgresql.cnpg.io/v1
 kind: Database
@@ -82,3 +106,7 @@ spec:
   name: provider
   owner: payments
   databaseReclaimPolicy: retain
+  permissions:
+    connect:
+      - name: ledger
+        type: grant

@@ -1,11 +1,11 @@
-# Written by `tradewind generate` (fe6426e5). Once you edit it, it is left alone.
+# Written by `tradewind generate` (0c403e42). Once you edit it, it is left alone.
 # Every service's Dockerfile comes from services/shop/deploy/Dockerfile.template, so that the images share their first layers. Each
 # service has its own copy, because a Dockerfile cannot include another, and so that `docker build --file services/NAME/Dockerfile .`
 # needs no build argument.
 
 # skaffold takes the sources of COPY for an image's files, and syncs a saved file to each image that has it. So only what
 # this service can load is copied.
-FROM node:26-bookworm-slim AS code
+FROM node:26-trixie-slim AS code
 WORKDIR /app
 COPY packages packages
 COPY platform/bundle platform/bundle
@@ -17,7 +17,7 @@ COPY services/payments services/payments
 RUN chmod -R a+rX,go-w .
 
 # The folders with a main.ts are the services. That excludes services/shop, which would pull in the whole platform.
-FROM node:26-bookworm-slim AS manifests
+FROM node:26-trixie-slim AS manifests
 WORKDIR /app
 COPY package.json package-lock.json .npmrc ./
 RUN --mount=type=bind,target=/context cd /context \
@@ -27,7 +27,7 @@ RUN --mount=type=bind,target=/context cd /context \
 
 # The npm packages of all services and the bundler, in one layer that is rebuilt when a package.json or the lock file changes. Files that
 # only editors and tests read are removed.
-FROM node:26-bookworm-slim AS modules
+FROM node:26-trixie-slim AS modules
 WORKDIR /app
 COPY --from=manifests /app .
 COPY --from=manifests /workspaces /workspaces
@@ -64,7 +64,7 @@ RUN NODE_COMPILE_CACHE=/tmp/compiled node --max-semi-space-size=6 platform/.bund
 
 # For `skaffold dev` only. The user owns the files, so that skaffold can replace changed ones. A pod starts from the bundle, and restarts
 # from the source after a change. The compile cache has both: without its settings, the service ends as soon as it is loaded.
-FROM node:26-bookworm-slim AS development
+FROM node:26-trixie-slim AS development
 ENV NODE_ENV=production NODE_COMPILE_CACHE=/app/.compiled TRADEWIND_BUNDLES=/app/platform/.bundles
 WORKDIR /app
 COPY --from=modules --chown=1000:1000 /app .
@@ -79,7 +79,7 @@ EXPOSE 8080 9090
 ENTRYPOINT ["node"]
 CMD ["--max-semi-space-size=6", "platform/kubernetes/restart/main.ts", "services/payments/main.ts", "packages", "services/contracts", "services/shop", "services/payments"]
 
-FROM node:26-bookworm-slim
+FROM node:26-trixie-slim
 ENV NODE_ENV=production NODE_COMPILE_CACHE=/app/.compiled
 WORKDIR /app
 COPY --from=files /app .

@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { docker } from '@tradewind/run/compose/servers/docker.ts';
 
-export const NODE_IMAGE = 'node:26-bookworm-slim';
+export const NODE_IMAGE = 'node:26-trixie-slim';
 const ROOT = path.resolve(import.meta.dirname, '../..');
 
 /**

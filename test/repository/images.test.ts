@@ -60,7 +60,7 @@ test.each([...services, 'platform'])(
   (folder) => {
     const stage = lastStage(recipeOf(folder));
     const said = (word: string) => stage.filter(([each]) => each === word).map(([, rest]) => rest);
-    expect(said('FROM')).toEqual(['node:26-bookworm-slim']);
+    expect(said('FROM')).toEqual(['node:26-trixie-slim']);
     expect(said('USER')).toEqual([expect.stringMatching(/^[1-9]\d*:[1-9]\d*$/)]);
     expect(said('ENTRYPOINT').map((line) => JSON.parse(line) as string[])).toEqual([['node']]);
     const [command = []] = said('CMD').map((line) => JSON.parse(line) as string[]);

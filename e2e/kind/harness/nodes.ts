@@ -93,7 +93,7 @@ export const nodes = {
       '--rm',
       '--network=none',
       '--cpu-shares=12288',
-      'node:26-bookworm-slim',
+      'node:26-trixie-slim',
       'node',
       '--eval',
       busyFor(ms),

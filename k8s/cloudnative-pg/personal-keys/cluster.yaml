@@ -167,6 +167,10 @@ spec:
   name: personal_keys
   owner: personal_keys
   databaseReclaimPolicy: retain
+  permissions:
+    connect:
+      - name: ledger
+        type: grant
 ---
 apiVersion: postgresql.cnpg.io/v1
 kind: DatabaseRole

@@ -1,3 +1,5 @@
+import { mkdtempDisposable } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { kubectl, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
 import { helm, type Say, type TargetCluster } from '../rollout/cluster.ts';
@@ -15,6 +17,8 @@ export interface Addon {
   variable: string;
   /** The name of its values in k8s/addons. */
   values: string;
+  /** The folder of its CRDs, in the unpacked chart. */
+  crds: string;
   /** The API by which a cluster shows that it has the addon. */
   api: string;
   /** A text that the name or the image of its operator's Deployment has, however that was installed. */
@@ -26,9 +30,10 @@ export const STRIMZI: Addon = {
   release: 'strimzi-cluster-operator',
   namespace: 'strimzi',
   chart: ['oci://quay.io/strimzi-helm/strimzi-kafka-operator'],
-  version: '1.2.0',
+  version: '1.4.0',
   variable: 'STRIMZI',
   values: 'strimzi.yaml',
+  crds: 'strimzi-kafka-operator/crds',
   api: 'kafka.strimzi.io/v1',
   operator: 'strimzi-cluster-operator',
 };
@@ -38,9 +43,10 @@ export const MONITORING: Addon = {
   release: 'kube-prometheus-stack',
   namespace: 'monitoring',
   chart: ['kube-prometheus-stack', '--repo', 'https://prometheus-community.github.io/helm-charts'],
-  version: '78.5.0',
+  version: '97.3.1',
   variable: 'PROMETHEUS_STACK',
   values: 'kube-prometheus-stack.yaml',
+  crds: 'kube-prometheus-stack/charts/crds/crds',
   api: 'monitoring.coreos.com/v1',
   operator: 'prometheus-operator',
 };
@@ -82,6 +88,7 @@ async function findOtherInstallation(cluster: Cluster, addon: Addon): Promise<st
 export async function installAddon(cluster: TargetCluster, addon: Addon, say: Say): Promise<void> {
   const { title, release, namespace, chart, version, values } = addon;
   say(`Installing ${title}`);
+  await applyCrds(cluster, addon);
   const install = [
     'upgrade',
     '--install',
@@ -92,5 +99,12 @@ export async function installAddon(cluster: TargetCluster, addon: Addon, say: Sa
     '--values',
     path.join(TOOLKIT, 'k8s/addons', values),
   ];
-  await helm({ ...cluster, namespace }, [...install, '--create-namespace', '--wait', '--timeout', '10m']);
+  await helm({ ...cluster, namespace }, [...install, '--skip-crds', '--create-namespace', '--wait', '--timeout', '10m']);
+}
+
+/** Helm installs a chart's CRDs only where they are missing, so an upgraded operator would find those of its former version. */
+async function applyCrds(cluster: TargetCluster, { chart, version, crds }: Addon): Promise<void> {
+  await using folder = await mkdtempDisposable(path.join(tmpdir(), 'tradewind-addon-'));
+  await helm(cluster, ['pull', ...chart, '--version', version, '--untar', '--untardir', folder.path]);
+  await kubectl(cluster, ['apply', '--server-side', '--force-conflicts', '--filename', path.join(folder.path, crds)]);
 }

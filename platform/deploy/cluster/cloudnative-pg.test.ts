@@ -17,7 +17,7 @@ function valuesOf(text: string) {
 }
 
 test.each([
-  ['databaseroles', ON, /has no CloudNativePG 1.30.*cluster up --cloudnative-pg/],
+  ['databaseroles', ON, /has no CloudNativePG 1.31.*cluster up --cloudnative-pg/],
   ['databaseroles', 'global: { postgres: { cloudNativePG: true, host: mine } }', /^accepted$/],
   ['objectstores', ON, /^accepted$/],
   ['objectstores', WITH_BUCKET, /has no Barman Cloud plugin/],
@@ -39,11 +39,12 @@ function checkOperator(answer: string, { namespace = 'cnpg-system', values = ON 
 }
 
 test.each([
-  ['ghcr.io/cloudnative-pg/cloudnative-pg:1.30.2', /has CloudNativePG 1.30.2, .* upgrade it to 1.30.3/],
+  ['ghcr.io/cloudnative-pg/cloudnative-pg:1.30.2', /has CloudNativePG 1.30.2, .* upgrade it to 1.31.0/],
   ['mirror.example:5000/cloudnative-pg:1.30.0-ubi9@sha256:0a1b', /has CloudNativePG 1.30.0, /],
-  ['ghcr.io/cloudnative-pg/cloudnative-pg:1.30.3', /^$/],
-  ['ghcr.io/cloudnative-pg/cloudnative-pg:1.30.10', /^$/],
-  ['ghcr.io/cloudnative-pg/cloudnative-pg@sha256:0a1b', /cannot be read. Check that it is at least 1.30.3/],
+  ['ghcr.io/cloudnative-pg/cloudnative-pg:1.30.10', /has CloudNativePG 1.30.10, /],
+  ['ghcr.io/cloudnative-pg/cloudnative-pg:1.31.0', /^$/],
+  ['ghcr.io/cloudnative-pg/cloudnative-pg:1.100.0', /^$/],
+  ['ghcr.io/cloudnative-pg/cloudnative-pg@sha256:0a1b', /cannot be read. Check that it is at least 1.31.0/],
 ])('an operator with the image %s', async (image, said) => {
   expect(await checkOperator(`echo ${image}`)).toMatch(said);
 });

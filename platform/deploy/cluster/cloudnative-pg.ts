@@ -18,14 +18,14 @@ interface Operator {
   patch?: { deployment: string; file: string };
 }
 
-/** The version that is installed, and the earliest that is accepted. Before it, a failover can lose acknowledged writes. */
-const SAFE_VERSION = '1.30.3';
+/** The version that is installed, and the earliest that is accepted. The chart sets a Database's `permissions`, which earlier ones lack. */
+const VERSION = '1.31.0';
 
 const CLOUDNATIVE_PG: Operator = {
   title: "CloudNativePG's operator",
   namespace: 'cnpg-system',
   kind: 'clusters.postgresql.cnpg.io',
-  manifest: `https://raw.githubusercontent.com/cloudnative-pg/cloudnative-pg/release-1.30/releases/cnpg-${SAFE_VERSION}.yaml`,
+  manifest: `https://raw.githubusercontent.com/cloudnative-pg/cloudnative-pg/release-1.31/releases/cnpg-${VERSION}.yaml`,
   variable: 'CLOUDNATIVE_PG_MANIFEST',
   patch: { deployment: 'cnpg-controller-manager', file: 'cloudnative-pg-operator.yaml' },
 };
@@ -42,12 +42,12 @@ const BARMAN_CLOUD: Operator = {
   title: 'the Barman Cloud plugin',
   namespace: 'cnpg-system',
   kind: 'objectstores.barmancloud.cnpg.io',
-  manifest: 'https://github.com/cloudnative-pg/plugin-barman-cloud/releases/download/v0.15.0/manifest.yaml',
+  manifest: 'https://github.com/cloudnative-pg/plugin-barman-cloud/releases/download/v0.16.0/manifest.yaml',
   variable: 'BARMAN_CLOUD_MANIFEST',
   patch: { deployment: 'barman-cloud', file: 'barman-cloud.yaml' },
 };
 
-/** CloudNativePG has this kind from version 1.30 on. */
+/** The newest of the kinds that the chart uses. */
 const DATABASE_ROLES = 'databaseroles.postgresql.cnpg.io';
 const FIELD_MANAGER = 'tradewind';
 const WEBHOOK_WITHIN_MS = 120_000;
@@ -92,26 +92,26 @@ export async function requireCloudNativePG(cluster: TargetCluster, valueAt: Valu
       : 'run `tradewind cluster up --cloudnative-pg`';
   if (!(await hasKind(cluster, DATABASE_ROLES)))
     throw new Error(
-      `${cluster.context} has no CloudNativePG ${SAFE_VERSION} or later, which global.postgres.cloudNativePG needs: ${cure}`,
+      `${cluster.context} has no CloudNativePG ${VERSION} or later, which global.postgres.cloudNativePG needs: ${cure}`,
     );
   if (valueAt('postgres', 'backups', 'bucket') && !(await hasKind(cluster, BARMAN_CLOUD.kind)))
     throw new Error(`${cluster.context} has no Barman Cloud plugin, which postgres.backups needs: ${cure}`);
-  await requireSafeOperator(cluster, valueAt, say);
+  await requireOperatorVersion(cluster, valueAt, say);
 }
 
-/** Refuses an operator whose failover can lose writes. The user may lack the right to see its version, and is then told. */
-async function requireSafeOperator(cluster: TargetCluster, valueAt: ValueReader, say: Say): Promise<void> {
+/** Refuses an operator that is too old. The user may lack the right to see its version, and is then told. */
+async function requireOperatorVersion(cluster: TargetCluster, valueAt: ValueReader, say: Say): Promise<void> {
   const named = valueAt('postgres', 'cloudNativePG', 'operatorNamespace');
   const namespace = typeof named === 'string' ? named : CLOUDNATIVE_PG.namespace;
   const versions = await readOperatorVersions({ ...cluster, namespace });
-  const unsafe = versions.find((version) => version.localeCompare(SAFE_VERSION, 'en', { numeric: true }) < 0);
-  if (unsafe !== undefined)
+  const tooOld = versions.find((version) => version.localeCompare(VERSION, 'en', { numeric: true }) < 0);
+  if (tooOld !== undefined)
     throw new Error(
-      `${cluster.context} has CloudNativePG ${unsafe}, whose failover can lose acknowledged writes: upgrade it to ${SAFE_VERSION}, as docs/operate/postgresql.md says`,
+      `${cluster.context} has CloudNativePG ${tooOld}, which is too old for the chart: upgrade it to ${VERSION}, as docs/operate/postgresql.md says`,
     );
   if (versions.length === 0)
     say(
-      `The version of CloudNativePG in ${namespace} cannot be read. Check that it is at least ${SAFE_VERSION}, or a failover can lose acknowledged writes`,
+      `The version of CloudNativePG in ${namespace} cannot be read. Check that it is at least ${VERSION}, which the chart needs`,
     );
 }
 

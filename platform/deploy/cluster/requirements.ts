@@ -51,9 +51,9 @@ function judgeVersions({ versions: { kind, helm, skaffold } }: Machine): Finding
       `helm ${helm} waits out its whole timeout at each hook: install 4.2.2 or newer`,
     ],
     [
-      isWithin(kind, '0', '0.23'),
+      isWithin(kind, '0', '0.28'),
       'risk',
-      `kind ${kind} makes a Kubernetes older than the 1.30 that the charts need: install 0.33 or newer`,
+      `kind ${kind} makes a Kubernetes older than the 1.33 that the addons need: install 0.33 or newer`,
     ],
     [
       isWithin(kind, '0.32', '0.33'),

@@ -52,7 +52,7 @@ test('the profile production has neither the image nor the values for developmen
 });
 
 test('a Dockerfile of the user without the stage for development is built as it is', () => {
-  folder.write('deploy/Dockerfile', 'FROM node:26-bookworm-slim\n');
+  folder.write('deploy/Dockerfile', 'FROM node:26-trixie-slim\n');
   expectNoSync(generated());
 });
 

@@ -70,9 +70,13 @@ async function readState(cluster: Cluster, name: string): Promise<string | undef
   return `${name}: ${items.flatMap(obstaclesOf)[0] ?? status.phase ?? "waiting for CloudNativePG's operator"}`;
 }
 
-/** A recovery that meets a higher limit pauses in a pod that keeps running, so only its log tells. @throws Unrestorable */
+/**
+ * A recovery that meets a higher limit pauses in a container that keeps running, so only its log tells. That is an init container,
+ * so the pod is still `Pending`.
+ * @throws Unrestorable
+ */
 async function checkPod(cluster: Cluster, name: string, pod: Pod): Promise<void> {
-  if (!hasFailed(pod) && pod.status.phase !== 'Running') return;
+  if (!hasFailed(pod) && !containersOf(pod).some(({ state }) => state.running)) return;
   const log = await readLog(cluster, pod);
   const limit = findLimit(log);
   if (limit) throw new LimitTooLow(limit);

@@ -61,6 +61,10 @@ spec:
   name: {{ quote $name }}
   owner: {{ replace "-" "_" $database.service | quote }}
   databaseReclaimPolicy: retain
+  {{- if include "platform.runsServices" $scope }}
+  # CloudNativePG admits only the owner to a new database. Console, status and ledger connect as the reader.
+  permissions: { connect: [{ name: {{ (include "platform.access" $scope | fromJson).postgres.reader }}, type: grant }] }
+  {{- end }}
 {{- end }}
 {{- end }}
 
