@@ -127,14 +127,26 @@ start.sh: |
   exec docker-entrypoint.sh rabbitmq-server
 {{- end }}
 
+{{/* Refuses a change of image that skips RabbitMQ 4.2. A tag without a minor version, such as `4-management`, is not checked. */}}
+{{- define "platform.checkRabbitmqUpgrade" -}}
+{{- $from := first . | base | regexFind `:\d+\.\d+` | trimPrefix ":" -}}
+{{- $to := last . | base | regexFind `:\d+\.\d+` | trimPrefix ":" -}}
+{{- if and $from $to (semverCompare "<4.2" $from) (semverCompare ">=4.3" $to) -}}
+{{- fail (printf "RabbitMQ reaches %s from %s only through 4.2: upgrade once with rabbitmq.image=rabbitmq:4.2-management, and wait until its pods are ready" $to $from) -}}
+{{- end -}}
+{{- end }}
+
 {{/* Waits until every queue keeps its quorum without this node, and then moves the clients to other nodes. */}}
 {{- define "platform.rabbitmqPreStop" -}}
 resolves() { getent ahosts "$1.svc.{{ .Values.global.clusterDomain }}." > /dev/null; }
 # An uninstallation deletes the Service of the nodes. The other nodes do not come back then.
 is_uninstalled() { resolves kubernetes.default && ! resolves rabbitmq-nodes.{{ .Release.Namespace }}; }
+# A lone node of three keeps running, but its queues have no quorum left to lose.
+is_alone() { [ "$(rabbitmqctl --quiet eval 'length(rabbit_nodes:list_running()).')" = 1 ]; }
 until rabbitmq-upgrade await_online_quorum_plus_one -t 10; do
+  if [ $SECONDS -ge {{ int .Values.rabbitmq.quorumWaitSeconds }} ] || is_uninstalled; then break; fi
   # A node that has paused, or has not started, serves no queue.
-  if [ $SECONDS -ge {{ int .Values.rabbitmq.quorumWaitSeconds }} ] || is_uninstalled || ! rabbitmq-diagnostics --quiet check_running; then break; fi
+  if ! rabbitmq-diagnostics --quiet check_running || is_alone; then break; fi
   sleep 2
 done
 rabbitmq-upgrade drain -t 20

@@ -1,11 +1,17 @@
 {{- define "platform.render.rabbitmq" }}
 {{- if .Values.rabbitmq.enabled }}
-{{- /* A lone node of three pauses. If it is ready, the others were removed from RabbitMQ's cluster, and their pods may go. */}}
+{{- /*
+A lone node of three stays ready, so the pods do not tell whether the other nodes are down or were removed from RabbitMQ's cluster. After
+removing them, scale the StatefulSet down by hand.
+*/}}
 {{- $running := lookup "apps/v1" "StatefulSet" .Release.Namespace "rabbitmq" | default dict }}
 {{- $size := dig "spec" "replicas" 0 $running | int }}
 {{- $wanted := int .Values.rabbitmq.replicas }}
-{{- if and (gt $size $wanted) (ne (dig "status" "readyReplicas" 0 $running | int) $wanted) }}
+{{- if gt $size $wanted }}
 {{- fail (printf "rabbitmq.replicas is %d, but RabbitMQ has %d nodes, and its queues would lose their majority: set rabbitmq.replicas to 3" $wanted $size) }}
+{{- end }}
+{{- range dig "spec" "template" "spec" "containers" list $running }}
+{{- if eq .name "rabbitmq" }}{{ include "platform.checkRabbitmqUpgrade" (list .image $.Values.rabbitmq.image) }}{{ end }}
 {{- end }}
 {{- $nodes := list }}
 {{- range until (int .Values.rabbitmq.replicas) }}
