@@ -3,6 +3,7 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:f
 import path from 'node:path';
 import { afterAll, afterEach, expect, test } from '@jest/globals';
 import { docker } from '@tradewind/run/compose/servers/docker.ts';
+import { imageOf } from '../../test/brokers/images.ts';
 import { describeWith } from '../../test/harness/describe-with.ts';
 import { waitUntil } from '../../test/harness/wait-until.ts';
 import { renderManifests } from '../test/helm.ts';
@@ -11,7 +12,10 @@ import { mountedFiles } from '../test/mounted.ts';
 
 /** A unique local IPv6 network, which is not routed anywhere. */
 const SUBNET = `fd${randomBytes(1).toString('hex')}:${randomBytes(2).toString('hex')}::`;
+/** The exit code of `timeout` when its command was still running. */
+const TIMED_OUT = 124;
 const patience = { withinMs: 240_000, everyMs: 1_000 };
+const hostOf = (at: number) => `rabbitmq-${at}.rabbitmq-nodes.tradewind.svc.cluster.local`;
 
 describeWith('helm', () => {
   const folder = mkdtempSync('/var/tmp/tradewind-rabbitmq-');
@@ -44,7 +48,7 @@ describeWith('helm', () => {
       writeFileSync(path.join(folder, file), text);
     }
     const container = podOf(findManifest(manifests, 'StatefulSet', 'rabbitmq'))!.spec.containers[0]!;
-    const { image, command: [program = '', ...args] = [] } = container;
+    const { command: [program = '', ...args] = [] } = container;
     const mounts = {
       '': '/etc/tradewind',
       'server/rabbitmq.conf': '/etc/rabbitmq/rabbitmq.conf',
@@ -56,16 +60,35 @@ describeWith('helm', () => {
         ...['run', '--detach', '--label', 'tradewind.test', '--user', '999', ...options],
         ...Object.entries(mounts).flatMap(([from, to]) => ['--volume', `${path.join(folder, from)}:${to}:ro`]),
         ...Object.entries(variables).flatMap(([name, value]) => ['--env', `${name}=${value}`]),
-        ...['--entrypoint', program, image, ...args],
+        ...['--entrypoint', program, imageOf('rabbitmq'), ...args],
       ),
     );
+  }
+
+  /** Makes a network in which the nodes have the names of the chart's pods. */
+  async function prepareCluster(manifests: Manifest[], name: string) {
+    const { startupProbe } = podOf(findManifest(manifests, 'StatefulSet', 'rabbitmq'))!.spec.containers[0]!;
+    const own = await docker('network', 'create', '--internal', `${path.basename(folder)}-${name}`);
+    networks.push(own);
+    const start = (at: number, from: Manifest[], ...options: string[]) => {
+      const env = { POD_NAME: `rabbitmq-${at}`, POD_IP: '127.0.0.1', RABBITMQ_NODENAME: `rabbit@${hostOf(at)}` };
+      // A node can exit at its start while its peer is also starting. The kubelet starts it again, and so does Docker here.
+      const restart = ['--restart', 'on-failure'];
+      return startNode(from, env, ['--network', own, '--network-alias', hostOf(at), ...restart, ...options]);
+    };
+    const hasStarted = (at: number) =>
+      docker('exec', containers[at] ?? '', ...(startupProbe?.exec?.command ?? [])).then(
+        () => true,
+        () => false,
+      );
+    return { start, hasStarted };
   }
 
   test('nodes whose names have IPv6 addresses alone form a cluster, and each port answers on IPv6', async () => {
     const manifests = renderManifests([], '--set', 'rabbitmq.replicas=3');
     const nodes = [0, 1, 2].map((at) => ({
       pod: `rabbitmq-${at}`,
-      host: `rabbitmq-${at}.rabbitmq-nodes.tradewind.svc.cluster.local`,
+      host: hostOf(at),
       address: `${SUBNET}1${at}`,
     }));
     const network = await docker(
@@ -98,21 +121,7 @@ describeWith('helm', () => {
 
   test('a new node that gives up on a slow first node takes no clients, and joins it later', async () => {
     const manifests = renderManifests([], '--set', 'rabbitmq.replicas=3');
-    const { startupProbe } = podOf(findManifest(manifests, 'StatefulSet', 'rabbitmq'))!.spec.containers[0]!;
-    const own = await docker('network', 'create', '--internal', `${path.basename(folder)}-slow`);
-    networks.push(own);
-    const hostOf = (at: number) => `rabbitmq-${at}.rabbitmq-nodes.tradewind.svc.cluster.local`;
-    const start = (at: number, from: Manifest[], ...options: string[]) => {
-      const env = { POD_NAME: `rabbitmq-${at}`, POD_IP: '127.0.0.1', RABBITMQ_NODENAME: `rabbit@${hostOf(at)}` };
-      // A node can exit at its start while its peer is also starting. The kubelet starts it again, and so does Docker here.
-      const restart = ['--restart', 'on-failure'];
-      return startNode(from, env, ['--network', own, '--network-alias', hostOf(at), ...restart, ...options]);
-    };
-    const hasStarted = (at: number) =>
-      docker('exec', containers[at] ?? '', ...(startupProbe?.exec?.command ?? [])).then(
-        () => true,
-        () => false,
-      );
+    const { start, hasStarted } = await prepareCluster(manifests, 'slow');
     // One attempt of the peer discovery takes the place of RabbitMQ's 30, which last a minute.
     const hasty = path.join(folder, 'hasty.conf');
     writeFileSync(hasty, 'cluster_formation.discovery_retry_limit = 1\n');
@@ -139,6 +148,28 @@ describeWith('helm', () => {
         throw new Error(`The log of node ${at} ends with:\n${await docker('logs', '--tail', '40', id)}`, { cause });
       });
     expect(await runningNodes()).toHaveLength(2);
+  }, 600_000);
+
+  test('a node that is told to stop waits while its queues need it, but not once it is alone', async () => {
+    const manifests = renderManifests([], '--set', 'rabbitmq.replicas=3');
+    const { lifecycle } = podOf(findManifest(manifests, 'StatefulSet', 'rabbitmq'))!.spec.containers[0]!;
+    const { start, hasStarted } = await prepareCluster(manifests, 'alone');
+    for (const at of [0, 1, 2]) await start(at, manifests);
+    for (const at of [0, 1, 2]) await waitUntil(`node ${at} to start`, () => hasStarted(at), patience);
+    const queue = { name: 'work', vhost: 'tradewind', durable: true, arguments: { 'x-queue-type': 'quorum' } };
+    writeFileSync(path.join(folder, 'queue.json'), JSON.stringify({ queues: [{ ...queue, auto_delete: false }] }));
+    await ctl('import_definitions', '/etc/tradewind/queue.json');
+    const members = () => ctl('list_queues', '--vhost', 'tradewind', 'online');
+    const isOnAll = async () => (await members()).match(/rabbit@/g)?.length === 3;
+    await waitUntil('the queue to be on all nodes', isOnAll, patience);
+    const [first = '', second = '', third = ''] = containers;
+    const runHook = (seconds: number) =>
+      docker('exec', first, 'timeout', String(seconds), ...(lifecycle?.preStop?.exec?.command ?? []));
+
+    await docker('kill', third);
+    await expect(runHook(45)).rejects.toMatchObject({ cause: { code: TIMED_OUT } });
+    await docker('kill', second);
+    await expect(runHook(180)).resolves.toBeDefined();
   }, 600_000);
 
   test("a node on data that use none of its version's features starts with the chart's definitions, and uses them all soon", async () => {

@@ -1,4 +1,7 @@
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempDisposableSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
 import { expect, test } from '@jest/globals';
 import { describeWith } from '../../test/harness/describe-with.ts';
 import { complaintAgainst } from '../test/api-server.ts';
@@ -37,6 +40,20 @@ function upgrade(running: { image?: string; replicas?: number; readyReplicas?: n
   return complaintAgainst({ 'statefulsets/rabbitmq': statefulSet }, ...valueArguments({ rabbitmq: values }));
 }
 
+/** Runs the check that a node of three makes at its start, on a folder with these files. */
+function checkData(version: string, files: Record<string, string>) {
+  const manifests = renderManifests([], ...valueArguments({ rabbitmq: { replicas: 3 } }));
+  const script = findManifest(manifests, 'ConfigMap', 'rabbitmq').data?.['start.sh'] ?? '';
+  const [check = ''] = /^check_data\(\).*?^check_data .*?$/ms.exec(script) ?? [];
+  using folder = mkdtempDisposableSync(path.join(tmpdir(), 'tradewind-rabbitmq-'));
+  mkdirSync(path.join(folder.path, 'node'));
+  for (const [file, text] of Object.entries(files)) writeFileSync(path.join(folder.path, file), text);
+  const setUp = `set -eu; RABBITMQ_NODENAME=node; rabbitmqctl() { echo ${version}; }`;
+  const here = check.replace('/var/lib/rabbitmq/mnesia', folder.path);
+  const { status, stderr } = spawnSync('bash', ['-c', `${setUp}\n${here}`], { encoding: 'utf8' });
+  return { status, stderr };
+}
+
 describeWith('helm', () => {
   test.each([3, 1, 0])('three nodes of which %d are ready do not shrink to one', async (readyReplicas) => {
     expect(await upgrade({ replicas: 3, readyReplicas })).toMatch(/rabbitmq.replicas is 1, but RabbitMQ has 3 nodes/);
@@ -61,6 +78,16 @@ describeWith('helm', () => {
     ['rabbitmq:4.0-management', 'mirror.example:5000/rabbitmq'],
   ])('an upgrade from %s to %s is not refused', async (from, to) => {
     expect(await upgrade({ image: from }, { image: to })).toBe('');
+  });
+
+  test('a node of 4.4 does not start on data that 4.2 has not converted', () => {
+    const old = { 'node/schema.DAT': '', 'node-feature_flags': '[quorum_queue].' };
+    const converted = { ...old, 'node-feature_flags': '[khepri_db,quorum_queue].' };
+    const passed = { status: 0, stderr: '' };
+    expect(checkData('4.4.2', old)).toEqual({ status: 1, stderr: expect.stringMatching(/^.*rabbitmq:4\.2-.*\n$/) });
+    expect(checkData('4.2.9', old)).toEqual(passed);
+    expect(checkData('4.4.2', converted)).toEqual(passed);
+    expect(checkData('4.4.2', {})).toEqual(passed);
   });
 
   test('a node that stops waits for the quorum of its queues, unless that cannot come back', () => {

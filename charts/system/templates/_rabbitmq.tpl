@@ -98,6 +98,14 @@ start.sh: |
   for at in "${!peers[@]}"; do
     echo "cluster_formation.classic_config.nodes.$((at + 1)) = rabbit@${peers[at]}"
   done > /etc/rabbitmq/conf.d/30-peers.conf
+  # In a cluster that still keeps its metadata in Mnesia, a node of 4.4 deletes its copy and then fails to start.
+  check_data() {
+    if [ ! -e "$1/schema.DAT" ] || grep -qsw khepri_db "$1-feature_flags"; then return 0; fi
+    if [[ $(rabbitmqctl version) =~ ^(3|4\.[0-2])\. ]]; then return 0; fi
+    echo "This RabbitMQ cannot open the volume yet: upgrade once with rabbitmq.image=rabbitmq:4.2-management, and wait until its pods are ready" >&2
+    exit 1
+  }
+  check_data "/var/lib/rabbitmq/mnesia/$RABBITMQ_NODENAME"
   {{- end }}
   # This file marks a new node until it is a member of the first node's cluster. The startup probe keeps clients away meanwhile.
   joining=/var/lib/rabbitmq/joining
