@@ -61,7 +61,7 @@ services:
   rabbitmq:
     <<: *limits
     # Set RABBITMQ_IMAGE to open data that a later version wrote, or to upgrade to the next version: docs/operate/compose.md.
-    image: ${RABBITMQ_IMAGE:-rabbitmq:4.2-management}
+    image: ${RABBITMQ_IMAGE:-rabbitmq:4.4-management}
     hostname: rabbitmq
     # RabbitMQ reads users and permissions at its start. This label changes with them, so that Compose recreates the container.
     labels: { dev.tradewind.definitions: "${TRADEWIND_DEFINITIONS:-}" }

@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (61100ed0). Once you edit it, it is left alone.
+# Written by `tradewind generate` (89b5d758). Once you edit it, it is left alone.
 # A starting point for production: three brokers, three RabbitMQ nodes, replicas, and a gateway that hands out no operators' tokens.
 # docs/operate/kubernetes.md lists the values that you must set yourself.
 gateway:
@@ -41,7 +41,7 @@ postgres:
     limits: { memory: 4Gi }
 
 rabbitmq:
-  image: rabbitmq:4.2.9-management
+  image: rabbitmq:4.4.2-management
   replicas: 3
   storage: { size: 20Gi }
   memoryHighWatermark: 1GiB

@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (abacb38c). Put your changes into a file of values.
+# Written by `tradewind generate` (50a7b940). Put your changes into a file of values.
 
 # -- The only entry for clients. It also serves the console, which hands an operator's token to whoever may forward a port: set `settings.CONSOLE_URL` to "" in production. This and the following services take the values of charts/service.
 # @default -- its dependencies
@@ -325,7 +325,7 @@ rabbitmq:
   # -- Whether the chart runs RabbitMQ. If not, `global.rabbitmq` names a server of yours, and `SERVICE.credentials.rabbitmq` the Secrets to connect with.
   enabled: true
   # -- The official image, or one that takes the same variables.
-  image: rabbitmq:4.2-management
+  image: rabbitmq:4.4-management
   # -- Number of nodes, one or three. Three form one cluster, with every queue replicated on each of them.
   replicas: 1
   # -- Storage; without a class, the cluster's default.

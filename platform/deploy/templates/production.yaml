@@ -26,7 +26,7 @@ postgres:
     limits: { memory: {{postgresMemory}} }
 
 rabbitmq:
-  image: rabbitmq:4.2.9-management
+  image: rabbitmq:4.4.2-management
   replicas: 3
   storage: { size: 20Gi }
   memoryHighWatermark: 1GiB

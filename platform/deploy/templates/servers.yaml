@@ -33,7 +33,7 @@ rabbitmq:
   # -- Whether the chart runs RabbitMQ. If not, `global.rabbitmq` names a server of yours, and `SERVICE.credentials.rabbitmq` the Secrets to connect with.
   enabled: true
   # -- The official image, or one that takes the same variables.
-  image: rabbitmq:4.2-management
+  image: rabbitmq:4.4-management
   # -- Number of nodes, one or three. Three form one cluster, with every queue replicated on each of them.
   replicas: 1
   # -- Storage; without a class, the cluster's default.
