@@ -98,6 +98,14 @@ start.sh: |
   for at in "${!peers[@]}"; do
     echo "cluster_formation.classic_config.nodes.$((at + 1)) = rabbit@${peers[at]}"
   done > /etc/rabbitmq/conf.d/30-peers.conf
+  # In a cluster that still keeps its metadata in Mnesia, a node of 4.4 deletes its copy and then fails to start.
+  check_data() {
+    if [ ! -e "$1/schema.DAT" ] || grep -qsw khepri_db "$1-feature_flags"; then return 0; fi
+    if [[ $(rabbitmqctl version) =~ ^(3|4\.[0-2])\. ]]; then return 0; fi
+    echo "This RabbitMQ cannot open the volume yet: upgrade once with rabbitmq.image=rabbitmq:4.2-management, and wait until its pods are ready" >&2
+    exit 1
+  }
+  check_data "/var/lib/rabbitmq/mnesia/$RABBITMQ_NODENAME"
   {{- end }}
   # This file marks a new node until it is a member of the first node's cluster. The startup probe keeps clients away meanwhile.
   joining=/var/lib/rabbitmq/joining
@@ -127,14 +135,26 @@ start.sh: |
   exec docker-entrypoint.sh rabbitmq-server
 {{- end }}
 
+{{/* Refuses a change of image that skips RabbitMQ 4.2. A tag without a minor version, such as `4-management`, is not checked. */}}
+{{- define "platform.checkRabbitmqUpgrade" -}}
+{{- $from := first . | base | regexFind `:\d+\.\d+` | trimPrefix ":" -}}
+{{- $to := last . | base | regexFind `:\d+\.\d+` | trimPrefix ":" -}}
+{{- if and $from $to (semverCompare "<4.2" $from) (semverCompare ">=4.3" $to) -}}
+{{- fail (printf "RabbitMQ reaches %s from %s only through 4.2: upgrade once with rabbitmq.image=rabbitmq:4.2-management, and wait until its pods are ready" $to $from) -}}
+{{- end -}}
+{{- end }}
+
 {{/* Waits until every queue keeps its quorum without this node, and then moves the clients to other nodes. */}}
 {{- define "platform.rabbitmqPreStop" -}}
 resolves() { getent ahosts "$1.svc.{{ .Values.global.clusterDomain }}." > /dev/null; }
 # An uninstallation deletes the Service of the nodes. The other nodes do not come back then.
 is_uninstalled() { resolves kubernetes.default && ! resolves rabbitmq-nodes.{{ .Release.Namespace }}; }
+# A lone node of three keeps running, but its queues have no quorum left to lose.
+is_alone() { [ "$(rabbitmqctl --quiet eval 'length(rabbit_nodes:list_running()).')" = 1 ]; }
 until rabbitmq-upgrade await_online_quorum_plus_one -t 10; do
+  if [ $SECONDS -ge {{ int .Values.rabbitmq.quorumWaitSeconds }} ] || is_uninstalled; then break; fi
   # A node that has paused, or has not started, serves no queue.
-  if [ $SECONDS -ge {{ int .Values.rabbitmq.quorumWaitSeconds }} ] || is_uninstalled || ! rabbitmq-diagnostics --quiet check_running; then break; fi
+  if ! rabbitmq-diagnostics --quiet check_running || is_alone; then break; fi
   sleep 2
 done
 rabbitmq-upgrade drain -t 20
