@@ -109,7 +109,8 @@ test('on PostgreSQL, services share the keys as members of one role, and the led
     create role keys_${suffix}; alter database ${url.pathname.slice(1)} owner to keys_${suffix};
     create role first_${suffix} login password 'p' in role keys_${suffix};
     create role second_${suffix} login password 'p' in role keys_${suffix};
-    create role ledger_${suffix} login password 'p' in role pg_read_all_data`);
+    create role ledger_${suffix} login password 'p' in role pg_read_all_data;
+    create role bare_${suffix} login password 'p'`);
   await admin.end();
   const as = (role: string) => url.href.replace(/\/\/[^@]*@/, `//${role}_${suffix}:p@`);
   const keys = Array.from({ length: 1_050 }, (_, at) => ({ subject: `p-${at}`, secret: `secret-${at}` }));
@@ -119,6 +120,8 @@ test('on PostgreSQL, services share the keys as members of one role, and the led
   const lost = { subject: 'p-7', key: 'another' };
   const wanted = [...keys.map(({ subject, secret }) => ({ subject, key: keyIdOf(secret) })), lost];
   expect(await collect(missingKeys(keyIdsAt(as('ledger')), wanted))).toEqual([lost]);
+  // On CloudNativePG, the ledger's role has no right in the keys' cluster but to connect.
+  expect(await collect(missingKeys(keyIdsAt(as('bare')), wanted))).toEqual([lost]);
   const ledger = new pg.Client({ connectionString: as('ledger') });
   await ledger.connect();
   expect((await ledger.query('select * from personal_keys').finally(() => ledger.end())).rows).toEqual([]);

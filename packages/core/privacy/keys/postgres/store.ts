@@ -43,7 +43,8 @@ interface FoundRow {
 /** Opens the key store in a database of its own, after migrating it. @throws CodedError `keys-unavailable` */
 export async function openPostgresKeyStore(url: string, watch?: WatchConnections): Promise<KeyStore> {
   await migrateKeys(url).catch(fail);
-  const { query, close } = connect(url, watch);
+  const migrations = new MigrationWatch(MIGRATIONS, () => migrateKeys(url));
+  const { query, close } = connect(url, watch, migrations);
   const find: KeyStore['find'] = async (subjects) => toFound(await query<FoundRow>(FIND, [subjects]));
   return {
     find,
@@ -68,7 +69,7 @@ export async function openPostgresKeyStore(url: string, watch?: WatchConnections
   };
 }
 
-/** Reads the ids of keys as a user who may read no secret. It keeps no connection open. */
+/** Reads the ids of keys as a user who may read nothing else, not even the table of migrations. It keeps no connection open. */
 export function postgresKeyIds(url: string): KeyIds {
   return {
     async findIds(subjects) {
@@ -82,7 +83,7 @@ function migrateKeys(url: string): Promise<void> {
   return migrate({ url, folder: new URL('./migrations', import.meta.url), table: MIGRATIONS });
 }
 
-function connect(url: string, watch?: WatchConnections) {
+function connect(url: string, watch?: WatchConnections, migrations?: MigrationWatch) {
   const settings = { synchronous_commit: 'on' };
   const pool = new StandardPool({
     url,
@@ -91,7 +92,7 @@ function connect(url: string, watch?: WatchConnections) {
     queryTimeoutMs: 15_000,
     idleTimeoutMs: 10_000,
     watch,
-    migrations: new MigrationWatch(MIGRATIONS, () => migrateKeys(url)),
+    migrations,
   });
   return {
     query: async <Row extends object>(text: string, values: unknown[] = []) =>
