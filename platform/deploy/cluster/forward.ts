@@ -12,7 +12,7 @@ import { MONITORING } from './addons.ts';
 
 const { namespace, release } = MONITORING;
 export const GRAFANA = { service: `${release}-grafana`, port: 80, localPort: 3000 };
-const PROMETHEUS = { service: 'prometheus-operated', port: 9090, localPort: 9090 };
+export const PROMETHEUS = { service: 'prometheus-operated', port: 9090, localPort: 9090 };
 
 /** The address of each server on this machine; null if the cluster lacks it. */
 export type Forwarded = Record<'grafana' | 'prometheus', string | null>;

@@ -20,6 +20,17 @@ test.each(graphs)('%s has its panel, and the page has its command and its graph'
   expect(page).toContain(`✓ ${promise}`);
 });
 
+test.each([
+  ['balancing', 3],
+  ['failure', 4],
+])('%s fails unless %i replicas have had traffic', (name, replicas) => {
+  const [shares] = steps.get(name)!.graphs;
+  const others = Array.from({ length: replicas - 1 }, () => ({ name: 'other', values: [0.33, 0.5] }));
+  const lines = [{ name: 'victim', values: [0.33, 0] }, ...others];
+  expect(shares!.isKept(lines)).toBe(true);
+  expect(shares!.isKept(lines.slice(0, -1))).toBe(false);
+});
+
 test('one line must meet the conditions, in their order', () => {
   const peaks = goes(above(3), below(1));
   expect(peaks([{ name: 'a', values: [0, 5, Number.NaN, 0] }])).toBe(true);

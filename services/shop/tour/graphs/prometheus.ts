@@ -1,4 +1,5 @@
 import { MONITORING } from '@tradewind/deploy/cluster/addons.ts';
+import { PROMETHEUS } from '@tradewind/deploy/cluster/forward.ts';
 import type { Cluster } from '@tradewind/kubernetes/kubectl.ts';
 import { openPortForward, type PortForward } from '@tradewind/kubernetes/kubectl/port-forward.ts';
 import type { Line } from './lines.ts';
@@ -15,7 +16,7 @@ export class Prometheus implements AsyncDisposable {
 
   static async open(cluster: Cluster): Promise<Prometheus> {
     const monitoring = { ...cluster, namespace: MONITORING.namespace };
-    return new Prometheus(await openPortForward(monitoring, 'prometheus-operated', 9090));
+    return new Prometheus(await openPortForward(monitoring, PROMETHEUS.service, PROMETHEUS.port));
   }
 
   private constructor(forward: PortForward) {

@@ -1,6 +1,6 @@
 import { findAwaited, observeReplacement, podsOf } from '../faults/replacement.ts';
 import { hang, throttle } from '../faults/signals.ts';
-import { above, below, goes, none, rises } from '../graphs/lines.ts';
+import { above, below, goes, none, rises, type Line } from '../graphs/lines.ts';
 import type { Graph } from '../graphs/show.ts';
 import { startGateway } from '../own-gateway.ts';
 import { REPLICATED, someReplicaOf } from '../replicas.ts';
@@ -18,8 +18,8 @@ const shares: Pick<Graph, 'panel' | 'only'> = {
 };
 const losesItsShare: Graph = {
   ...shares,
-  promise: 'The slow replica has about a third at first, and then far less.',
-  isKept: goes(above(0.25), below(0.15)),
+  promise: 'Each replica has about a third at first, and then the slow one has far less.',
+  isKept: (lines) => countServing(lines) >= 3 && goes(above(0.25), below(0.15))(lines),
 };
 
 export const balancing: Step = {
@@ -57,7 +57,11 @@ export const failure: Step = {
   shows: 'a replica that hangs is replaced',
   breaks: 'One of three replicas of customers hangs. It accepts connections, but answers nothing.',
   graphs: [
-    { ...shares, promise: 'The hung replica loses its share.', isKept: goes(above(0.25), none) },
+    {
+      ...shares,
+      promise: 'The hung replica loses its share, and a new one takes it.',
+      isKept: (lines) => countServing(lines) >= 4 && goes(above(0.25), none)(lines),
+    },
     {
       panel: ['scaling', 'Pods taken out'],
       only: /^customers$/,
@@ -81,6 +85,11 @@ export const failure: Step = {
     await pass(stage, 'replaced', 25);
   },
 };
+
+/** Counts the replicas that have had a good share of the traffic at some time. */
+function countServing(lines: Line[]): number {
+  return lines.filter(({ values }) => values.some(above(0.2))).length;
+}
 
 async function slowOneDown(stage: Stage, origin?: string): Promise<void> {
   const { cluster, traffic, progress } = stage;
