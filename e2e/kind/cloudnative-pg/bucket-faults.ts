@@ -31,7 +31,9 @@ async function whileRefusing<Result>(cluster: Cluster, refused: RegExp, act: () 
   await once(proxy.listen(Number(s3.port), host ?? assert.fail('the network kind has no gateway')), 'listening');
   const pointAt = async (endpointURL: string) => {
     const patch = JSON.stringify({ spec: { configuration: { endpointURL } } });
-    await kubectl(cluster, ['patch', OBJECT_STORES, 'database', '--type=merge', '--field-manager=helm', '-p', patch]);
+    // A restore reads the bucket through an object store of its own.
+    for (const store of ['database', 'database.restore'])
+      await kubectl(cluster, ['patch', OBJECT_STORES, store, '--type=merge', '--field-manager=helm', '-p', patch]);
     await sleep(CACHED_MS);
   };
   try {

@@ -88,14 +88,5 @@ export const nodes = {
   unpause: (name: string) => docker('unpause', name),
   /** Takes about three quarters of the CPU from four nodes for a time, by a container that keeps every core busy. */
   starve: (ms: number) =>
-    docker(
-      'run',
-      '--rm',
-      '--network=none',
-      '--cpu-shares=12288',
-      'node:26-trixie-slim',
-      'node',
-      '--eval',
-      busyFor(ms),
-    ),
+    docker('run', '--rm', '--network=none', '--cpu-shares=12288', 'node:26-trixie-slim', 'node', '--eval', busyFor(ms)),
 };

@@ -99,7 +99,14 @@ export async function installAddon(cluster: TargetCluster, addon: Addon, say: Sa
     '--values',
     path.join(TOOLKIT, 'k8s/addons', values),
   ];
-  await helm({ ...cluster, namespace }, [...install, '--skip-crds', '--create-namespace', '--wait', '--timeout', '10m']);
+  await helm({ ...cluster, namespace }, [
+    ...install,
+    '--skip-crds',
+    '--create-namespace',
+    '--wait',
+    '--timeout',
+    '10m',
+  ]);
 }
 
 /** Helm installs a chart's CRDs only where they are missing, so an upgraded operator would find those of its former version. */

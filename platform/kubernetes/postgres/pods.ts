@@ -34,9 +34,15 @@ export function hasFailed(pod: Pod): boolean {
   return pod.status.phase === 'Failed' || containersOf(pod).some((each) => each.restartCount > 2);
 }
 
-/** Reads the end of the logs of a pod's containers. */
-export function readLog(cluster: Cluster, pod: Pod): Promise<string> {
-  const logs = ['logs', pod.metadata.name, '--all-containers', '--ignore-errors', '--tail=200'];
+/** Reads the end of the logs of a pod's containers. One that has just been restarted has the cause in the log of its previous run. */
+export async function readLog(cluster: Cluster, pod: Pod): Promise<string> {
+  const restarted = containersOf(pod).filter(({ restartCount }) => restartCount > 0);
+  const choices = [['--all-containers'], ...restarted.map(({ name }) => ['--previous', `--container=${name}`])];
+  return (await Promise.all(choices.map((choice) => readTail(cluster, pod, choice)))).join('\n');
+}
+
+function readTail(cluster: Cluster, pod: Pod, choice: string[]): Promise<string> {
+  const logs = ['logs', pod.metadata.name, ...choice, '--ignore-errors', '--tail=200'];
   return kubectl(cluster, logs).catch((error: unknown) => {
     // Other errors pass, as when the operator has deleted the pod meanwhile.
     if (/forbidden/i.test(errorMessage(error))) throw error;

@@ -12,6 +12,7 @@ case "$*" in
   *create*) cat >created ;;
   *'get clusters'*) if grep -q '"max_connections":"250"' created; then cat healthy; else echo '{}'; fi ;;
   *'get pods'*scratch-database*) cat pods ;;
+  *logs*--previous*) cat previous ;;
   *logs*) cat log ;;
   *get*) echo 'no answer' >&2; exit 1 ;;
 esac`;
@@ -52,7 +53,8 @@ test('a replay that pauses for a higher limit is started again with that limit',
   expect(JSON.parse(created)).toMatchObject({ spec: { postgresql: { parameters: { max_connections: '250' } } } });
 });
 
-test('a replay that keeps failing ends the restore with its cause', async () => {
-  const restored = restore({ restartCount: 3, state: { waiting: {} } }, 'ERROR: Access Denied"');
+test('a replay that keeps failing ends the restore with the cause from its previous run', async () => {
+  put('previous', 'ERROR: Access Denied"');
+  const restored = restore({ restartCount: 3, state: { running: {} } }, 'Starting the restore');
   await expect(restored).rejects.toThrow('scratch-database does not start from the backups: Access Denied');
 });
