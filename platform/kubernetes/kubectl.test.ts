@@ -1,22 +1,9 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
+import { useStandIn } from '../../test/harness/stand-in.ts';
 import { kubectl, kubectlLines } from './kubectl.ts';
 
 const cluster = { namespace: 'hotel' };
-const pathBefore = process.env.PATH;
-let bin: string;
-
-beforeAll(() => {
-  bin = mkdtempSync(path.join(tmpdir(), 'tradewind-kubectl-'));
-  writeFileSync(path.join(bin, 'kubectl'), '#!/bin/sh\necho "$@"\n', { mode: 0o755 });
-  process.env.PATH = `${bin}:${pathBefore}`;
-});
-afterAll(() => {
-  process.env.PATH = pathBefore;
-  rmSync(bin, { recursive: true });
-});
+useStandIn('kubectl', '#!/bin/sh\necho "$@"\n');
 
 test.each([
   ['delete lease/restore', 'delete lease/restore --interactive=false'],

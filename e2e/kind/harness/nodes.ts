@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { kubectlJson, type Cluster } from '@tradewind/kubernetes/kubectl.ts';
 import { docker } from '@tradewind/run/compose/servers/docker.ts';
+import { NODE_IMAGE } from '../../../test/harness/node-container.ts';
 import { POLL_MS, isReady, readyPodOf, type Pod } from './pods.ts';
 
 interface Node {
@@ -88,5 +89,5 @@ export const nodes = {
   unpause: (name: string) => docker('unpause', name),
   /** Takes about three quarters of the CPU from four nodes for a time, by a container that keeps every core busy. */
   starve: (ms: number) =>
-    docker('run', '--rm', '--network=none', '--cpu-shares=12288', 'node:26-trixie-slim', 'node', '--eval', busyFor(ms)),
+    docker('run', '--rm', '--network=none', '--cpu-shares=12288', NODE_IMAGE, 'node', '--eval', busyFor(ms)),
 };

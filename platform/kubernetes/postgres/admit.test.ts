@@ -1,8 +1,7 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { beforeEach, expect, test } from '@jest/globals';
 import { runTradewind } from '../../../test/harness/run-tradewind.ts';
+import { useStandIn } from '../../../test/harness/stand-in.ts';
 
 /** Stands in for kubectl. It answers from the files beside it, and notes what would change the cluster. */
 const KUBECTL = `#!/bin/sh
@@ -18,10 +17,9 @@ case "$*" in
   *annotate*) echo admitted >>changes ;;
 esac`;
 
-const pathBefore = process.env.PATH;
-let folder: string;
-const put = (name: string, value: unknown) => writeFileSync(path.join(folder, name), JSON.stringify(value));
-const changes = () => readFileSync(path.join(folder, 'changes'), 'utf8').split('\n').filter(Boolean);
+const at = useStandIn('kubectl', KUBECTL);
+const put = (name: string, value: unknown) => writeFileSync(at(name), JSON.stringify(value));
+const changes = () => readFileSync(at('changes'), 'utf8').split('\n').filter(Boolean);
 const recover = (...flags: string[]) => runTradewind('', ['--topology=kind', '--context=none', 'recover', ...flags]);
 
 /** Makes a cluster of `serve` whose replay has ended in the WAL file of that number, of the archive's five. */
@@ -30,23 +28,16 @@ function restore(replayed: number, { readyInstances = 1, annotations = {} } = {}
   const spec = { externalClusters: [{ name: 'former', plugin: { parameters } }] };
   const status = { currentPrimary: 'database-1', readyInstances };
   put('clusters', { items: [{ metadata: { name: 'database', annotations }, spec, status }] });
-  writeFileSync(path.join(folder, 'timelines'), `16777216|1\t0/${replayed}000100\tno recovery target specified`);
+  writeFileSync(at('timelines'), `16777216|1\t0/${replayed}000100\tno recovery target specified`);
 }
 
 beforeEach(() => {
-  folder = mkdtempSync(path.join(tmpdir(), 'tradewind-kubectl-'));
-  writeFileSync(path.join(folder, 'kubectl'), KUBECTL, { mode: 0o755 });
-  writeFileSync(path.join(folder, 'changes'), '');
-  process.env.PATH = `${folder}:${pathBefore}`;
+  writeFileSync(at('changes'), '');
   const sidecar = { name: 'plugin-barman-cloud', state: { running: {} } };
   put('pods', { items: [{ metadata: { name: 'database-1' }, status: { initContainerStatuses: [sidecar] } }] });
   put('listing', { backups: [], lastWal: '000000010000000000000005' });
   const spec = { name: 'serve', owner: 'serve', cluster: { name: 'database' } };
   put('databases', { items: [{ metadata: { name: 'serve' }, spec }] });
-});
-afterEach(() => {
-  process.env.PATH = pathBefore;
-  rmSync(folder, { recursive: true });
 });
 
 test('a cluster that was restored whole is admitted, but not by a dry run', async () => {

@@ -1,7 +1,6 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import path from 'node:path';
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { beforeEach, expect, test } from '@jest/globals';
+import { useStandIn } from '../../../test/harness/stand-in.ts';
 import { HEALTHY } from './resources.ts';
 import { withScratch } from './scratch.ts';
 
@@ -17,9 +16,8 @@ case "$*" in
   *get*) echo 'no answer' >&2; exit 1 ;;
 esac`;
 
-const pathBefore = process.env.PATH;
-let folder: string;
-const put = (name: string, text: string) => writeFileSync(path.join(folder, name), text);
+const at = useStandIn('kubectl', KUBECTL);
+const put = (name: string, text: string) => writeFileSync(at(name), text);
 
 /** Restores a cluster whose pod replays its backups in an init container, and has the given log. */
 function restore(replay: object, log: string): Promise<string> {
@@ -30,19 +28,12 @@ function restore(replay: object, log: string): Promise<string> {
   const archive = { parameters, firstBackup: '2030-01-01T00:00:00Z' };
   const source = { name: 'database', spec: { instances: 3 }, primary: 'database-1', ready: 3, archive };
   const work = { signal: AbortSignal.timeout(20_000), say: () => undefined, show: () => undefined };
-  const readCreated = () => Promise.resolve(readFileSync(path.join(folder, 'created'), 'utf8'));
+  const readCreated = () => Promise.resolve(readFileSync(at('created'), 'utf8'));
   return withScratch({ context: 'none', namespace: 'hotel' }, { source, to: undefined }, work, readCreated);
 }
 
 beforeEach(() => {
-  folder = mkdtempSync(path.join(tmpdir(), 'tradewind-kubectl-'));
-  writeFileSync(path.join(folder, 'kubectl'), KUBECTL, { mode: 0o755 });
   put('healthy', JSON.stringify({ status: { readyInstances: 1, phase: HEALTHY } }));
-  process.env.PATH = `${folder}:${pathBefore}`;
-});
-afterEach(() => {
-  process.env.PATH = pathBefore;
-  rmSync(folder, { recursive: true });
 });
 
 test('a replay that pauses for a higher limit is started again with that limit', async () => {
