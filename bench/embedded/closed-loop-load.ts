@@ -113,6 +113,16 @@ export class ClosedLoopLoad implements Load {
     }
   }
 
+  /** Sends orders at even distances for `ms`, and asks for no count meanwhile. */
+  async runEvenly(ms: number, perSecond: number): Promise<void> {
+    const start = performance.now();
+    const sentBefore = this.#sent;
+    for (let dueMs = 0; dueMs < ms; dueMs = (1_000 * (this.#sent - sentBefore)) / perSecond) {
+      await sleep(Math.max(0, start + dueMs - performance.now()));
+      this.#next();
+    }
+  }
+
   /** Sends no more orders. Resolves when all have settled. */
   async drain(withinMs: number): Promise<void> {
     await Promise.all(this.#inFlight);

@@ -1,4 +1,5 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
+import type { TellReplicas } from '@tradewind/chassis/hints/outlet.ts';
 import { createServiceHandler } from '@tradewind/chassis/http/handler.ts';
 import type { Handler, RawRequest } from '@tradewind/chassis/http/raw.ts';
 import { startAll, type LifecycleComponent } from '@tradewind/chassis/lifecycle.ts';
@@ -55,6 +56,8 @@ export interface ProcessAdapters<Opened extends OpenedService, Door extends Gate
    * @param service is undefined on one database, where the steps of all services share commits
    */
   observeCommits(service: Opened | undefined): CommitObserver | undefined;
+  /** In a pod: the way to the other replicas of its service. */
+  tellReplicas?: TellReplicas;
   /** On one database: removes the members of all processes but these from their consumer groups. */
   evictAllBut?(present: string[]): Promise<void>;
 }
@@ -87,7 +90,7 @@ export async function buildProcess<Opened extends OpenedService, Door extends Ga
   const local = localWakeup();
   const wakeup: Wakeup = { listen: local.listen, wake: (channel) => (wake(), local.wake(channel)) };
   const adapters = await plan.openAdapters({ clock: scheduler.clock, wakeup });
-  const { hints, expose = (service) => service, close } = openHints(form, wakeup, plan.clock);
+  const { hints, expose = (service) => service, close } = openHints(form, wakeup, plan.clock, adapters.tellReplicas);
   if (close) cleanup.defer(close);
 
   const opening = plan.services.map((each) =>

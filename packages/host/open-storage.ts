@@ -1,5 +1,7 @@
 import type { FindWork, PendingWork, WorkSource } from '@tradewind/chassis/postgres/pending-work.ts';
+import type { Broadcast } from '@tradewind/chassis/postgres/shared/pool.ts';
 import { withTlsChoice } from '@tradewind/chassis/postgres/tls.ts';
+import { openBroadcast } from '@tradewind/chassis/postgres/wakeup-broadcast.ts';
 import type { OpenContext, Port } from '@tradewind/core/parts/part.ts';
 import { isFolder, openKeyStore } from '@tradewind/core/privacy/keys/open.ts';
 import { KEYS_VARIABLE } from '@tradewind/core/privacy/keys/port.ts';
@@ -42,6 +44,8 @@ export type Storage = Pick<
   'store' | 'lot' | 'keys' | 'closures' | 'adapters' | 'continuity' | 'restorable' | 'placeLog' | 'openKafka'
 > & {
   pendingWork: { store: (PendingWork & { findWork: FindWork }) | undefined; lot: PendingWork | undefined };
+  /** In a pod: passes hints to the other replicas of the service. */
+  replicas?: Pick<Broadcast, 'send'> | undefined;
 };
 
 /** Lists the adapters of a service's database that a scan for work asks. */
@@ -83,9 +87,10 @@ function searchIndexesOf({ tenants, personal }: DeclaredService, settings: Setti
 
 async function openAdapters(
   declared: DeclaredService,
-  { url, settings, embedded = false, near, adapters: given }: StorageOptions,
+  options: StorageOptions,
   resources: ServiceResources,
 ): Promise<Storage> {
+  const { url, settings, embedded = false, near, adapters: given } = options;
   const { name, needs } = declared;
   const { wakeup, watch, runtime } = resources;
   const openStore = (own: string) =>
@@ -134,6 +139,7 @@ async function openAdapters(
     store: opened,
     continuity: opened?.continuity,
     pendingWork,
+    replicas: opened ? opened.replicas : lot && (await openReplicas(options, resources)),
     restorable: true,
     placeLog: placing,
     lot,
@@ -142,6 +148,17 @@ async function openAdapters(
     adapters,
     openKafka: async (source) => (await import('./open-log.ts')).openKafkaOf(source, settings, resources),
   };
+}
+
+/** Opens the way to the other replicas for a service that only reads the log. An event store has that way already. */
+async function openReplicas(
+  { url, embedded, isTool, isRehearsal }: StorageOptions,
+  resources: ServiceResources,
+): Promise<Broadcast | undefined> {
+  if (embedded || isTool || isRehearsal) return undefined;
+  const { runtime, wakeup } = resources;
+  const options = { channel: 'tradewind_hints', clock: runtime.clock, onWakeup: (name: string) => wakeup.wake(name) };
+  return resources.openDatabase(url('DATABASE_URL'), (own) => openBroadcast({ url: own, ...options }));
 }
 
 async function openKeys(url: unknown, resources: ServiceResources): Promise<ServicePorts['keys']> {

@@ -1,5 +1,5 @@
 import type { Clock, JobKind } from '@tradewind/chassis/clock.ts';
-import { HintOutlet } from '@tradewind/chassis/hints/outlet.ts';
+import { HintOutlet, type TellReplicas } from '@tradewind/chassis/hints/outlet.ts';
 import { SharedWakeup } from '@tradewind/chassis/hints/shared-wakeup.ts';
 import type { Route } from '@tradewind/chassis/http/route.ts';
 import { QUIET_MS, Scheduler } from '@tradewind/chassis/scheduler/scheduler.ts';
@@ -48,10 +48,10 @@ interface HintWay {
   close?(): Promise<void> | void;
 }
 
-export function openHints(form: ProcessForm, local: Wakeup, clock: Clock): HintWay {
+export function openHints(form: ProcessForm, local: Wakeup, clock: Clock, tellReplicas?: TellReplicas): HintWay {
   switch (form.type) {
     case 'pod': {
-      const outlet = new HintOutlet(local, clock);
+      const outlet = new HintOutlet(local, clock, tellReplicas);
       const close = () => outlet.close();
       const routesOf = (service: Service): Route[] => [...service.routes, announceRoutes(service), outlet.route];
       return { hints: outlet, close, expose: (each) => ({ ...each, routes: routesOf(each), interruptWaits: close }) };

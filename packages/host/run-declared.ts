@@ -64,6 +64,7 @@ async function openPod(
 ): Promise<Service> {
   const { runtime } = resources;
   const sharesCommits = readConfig(z.object(sharingConfig), env).SHARED_COMMITS === 'on';
+  let storage: Storage | undefined;
   const pod = await buildProcess<OpenedService & { ports: Storage }, undefined, unknown>({
     form: { type: 'pod', isCanary: config.TRADEWIND_CANARY === 'true' },
     services: [declared],
@@ -74,8 +75,10 @@ async function openPod(
       async openService(_, { clock }) {
         const own = resources.within({ ...runtime, clock }, wakeup);
         const ports = await openPorts(declared, config, { brokers: resources.within(runtime, wakeup), storage: own });
+        storage = ports;
         return { declared, runtime: own.runtime, settings: config, ports };
       },
+      tellReplicas: (channel) => storage?.replicas?.send([channel]),
       openGateway: async () => undefined,
       scansOf: (services) =>
         services.flatMap(({ ports: { pendingWork } }) => {

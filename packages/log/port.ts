@@ -143,6 +143,8 @@ export interface SubscribeOptions {
    * this time at most.
    */
   gatherMs?: number;
+  /** If this is given and nobody waits, batches under steady traffic are a quarter of a second apart. */
+  waiters?: Waiters | undefined;
   /**
    * Whether a record is worth a fetch. Where [stores hold their topics](postgres/holding.ts), the others come with the next
    * such record, with a fetch of another group in the process, or with the next poll. Default: each record is.
@@ -161,6 +163,14 @@ export interface SubscribeOptions {
   skip?: (topic: string, partition: number, next: number) => Promise<void>;
   /** On Kafka: members share partitions only with those of their own installation. Each needs `loadPosition`. */
   installation?: Installation | undefined;
+}
+
+/** Those who wait for the effects of a consumer, such as the reads of a view that wait for a write. */
+export interface Waiters {
+  /** Whether somebody may be waiting now. */
+  exist(): boolean;
+  /** Calls `task` when somebody has begun to wait. The returned function unsubscribes. */
+  listen(task: () => void): () => void;
 }
 
 /** The members of a group that store their effects in one place. */

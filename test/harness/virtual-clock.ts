@@ -19,6 +19,12 @@ export class VirtualClock implements Clock {
   readonly #timers: Timer[] = [];
   #pumping = false;
   readonly #file = globalThis.currentTestFile;
+  readonly #turns: number;
+
+  /** @param turns how many turns of the event loop pass before each timer. Code that uses `setImmediate` needs several. */
+  constructor({ turns = 1 } = {}) {
+    this.#turns = turns;
+  }
 
   now(): number {
     return this.#now;
@@ -59,7 +65,7 @@ export class VirtualClock implements Clock {
   #pump(): void {
     if (this.#pumping || this.#file?.hasEnded) return;
     this.#pumping = true;
-    setImmediate(() => {
+    afterTurns(this.#turns, () => {
       this.#pumping = false;
       const next = this.#timers.shift();
       if (!next) return;
@@ -68,4 +74,8 @@ export class VirtualClock implements Clock {
       this.#pump();
     });
   }
+}
+
+function afterTurns(turns: number, task: () => void): void {
+  setImmediate(turns > 1 ? () => afterTurns(turns - 1, task) : task);
 }

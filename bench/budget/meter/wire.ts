@@ -49,7 +49,7 @@ export class KafkaWire implements Wire {
     }
     for (const response of this.#responses.cut(received)) {
       if (!this.#fetches.delete(response.readInt32BE(4))) continue;
-      const partitions = decodeFetchResponse(response.subarray(8));
+      const { partitions } = decodeFetchResponse(response.subarray(8));
       yield ['Fetch', { fetched: partitions.flatMap(({ records }) => records).length }];
     }
   }

@@ -61,7 +61,7 @@ export function createView(view: View, context: PartContext): CreatedPart<ViewRe
       ...generationRoutes(model, reconciler),
       ...(fold.personal.length > 0 ? [copiesRoute(view, model.service, reader)] : []),
     ],
-    changes: changesOf(running, arrivals.commits),
+    changes: changesOf(running),
     unreadyReasons: () => storeUnreadyReasons(store),
   };
 }

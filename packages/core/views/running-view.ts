@@ -6,6 +6,7 @@ import type { Expiries } from '../retention/history.ts';
 import type { Staleness } from './consumer/staleness.ts';
 import type { WriterParts } from './consumer/writer.ts';
 import type { View } from './declared-view.ts';
+import type { Arrivals } from './reading/arrivals.ts';
 import type { Catalogues } from './rebuild/catalogues.ts';
 import type { ViewStore } from './store/port.ts';
 
@@ -30,6 +31,7 @@ export interface RunningView extends WriterParts {
   /** The view's parking lot, with the name of its consumer group. */
   parking: Parking;
   staleness: Staleness;
+  arrivals: Arrivals;
   runtime: ServiceRuntime;
 }
 

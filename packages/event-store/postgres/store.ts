@@ -74,6 +74,8 @@ export async function openPostgresEventStore(options: PostgresEventStoreOptions)
     Outbox & {
       continuity: Continuity;
       holder: LogHolder;
+      /** Passes hints to the `wakeup` of the other processes that have this store open, if it notifies. */
+      replicas: Pick<Broadcast, 'send'> | undefined;
       pendingWork: PendingWork & { findWork: FindWork };
     }
 > {
@@ -95,6 +97,7 @@ export async function openPostgresEventStore(options: PostgresEventStoreOptions)
   return {
     ...store,
     continuity: { identify, advancePositions, bind },
+    replicas: broadcast,
     holder: postgresLogHolder(url, database, store),
     pendingWork: {
       ...pendingWorkOfStore(url, clock, timersFloor),

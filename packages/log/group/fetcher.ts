@@ -3,12 +3,12 @@ import type { Clock, Job } from '@tradewind/chassis/clock.ts';
 import type { Logger } from '@tradewind/chassis/logger.ts';
 import { jobOf } from '@tradewind/chassis/scheduler/job.ts';
 import type { LogRecord } from '../port.ts';
-import { Gathering } from './gathering.ts';
+import { Gathering, type GatheringOptions } from './gathering.ts';
 import type { PartitionConsumer } from './partition-consumer.ts';
 import { Signal } from './signal.ts';
 import type { FetchResult, GroupStore } from './store.ts';
 
-interface FetcherOptions {
+interface FetcherOptions extends GatheringOptions {
   clock: Clock;
   logger?: Logger;
   store: Pick<GroupStore, 'fetch'>;
@@ -22,8 +22,6 @@ interface FetcherOptions {
   batch: number;
   /** The polling interval when no wakeup arrives. */
   pollMs: number;
-  /** Under steady traffic, the least time between two fetches, so that each returns more records. */
-  gatherMs: number;
 }
 
 /** Most records in one response, over all partitions. */
@@ -46,7 +44,7 @@ export class Fetcher {
     this.#options = options;
     this.#signal = new Signal(options.clock);
     this.#polls = jobOf(options.clock, 'records', options.group);
-    this.#gathering = new Gathering(options.gatherMs);
+    this.#gathering = new Gathering(options);
   }
 
   /** Signals that a partition may have new records. */
@@ -61,6 +59,7 @@ export class Fetcher {
   }
 
   async run(): Promise<void> {
+    const unlisten = this.#options.waiters?.listen(() => this.#signal.raise());
     while (!this.#stopped) {
       this.#poll();
       const ready = this.#options.leased() ? [...this.#options.consumers()].filter((each) => each.readyToFetch) : [];
@@ -69,6 +68,7 @@ export class Fetcher {
       else if (delayMs === 0) await this.#fetch(ready);
       else await this.#signal.wait(delayMs);
     }
+    unlisten?.();
   }
 
   stop(): void {
@@ -99,7 +99,7 @@ export class Fetcher {
     try {
       const fetched = await store.fetch(ready.map((each) => ({ ...each.nextFetch(limit), maxBytes })));
       const records = fetched.reduce((sum, each) => sum + each.records.length, 0);
-      const full = fetched.some((each) => each.records.length >= limit);
+      const full = fetched.some((each) => each.records.length >= limit || each.more);
       if (records > 0) this.#gathering.recordBatches(clock.elapsed(), { records, full });
       for (const [at, consumer] of ready.entries()) consumer.accept(fetched[at] ?? NO_RECORDS);
       for (const each of fetched) if (each.records.length > 0) this.#options.onFetched?.(each.records);

@@ -110,6 +110,7 @@ export class GroupMember implements Subscription {
       batch: maxBatchSize,
       pollMs,
       gatherMs,
+      waiters: subscription.waiters,
       onFetched: runtime.onFetched,
       consumers: () => this.#consumers.values(),
     });

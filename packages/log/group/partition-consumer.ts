@@ -17,7 +17,7 @@ export interface PartitionConsumerContext {
   /** Whether the member's lease is still valid, by its own clock. */
   hasValidLease(): boolean;
   /** Called when the partition can take the next batch. */
-  onIdle(): void;
+  onIdle(consumer: PartitionConsumer): void;
   /** Calls `task` when the partition may have new records; the returned function stops that. */
   listen(partition: TopicPartition, task: () => void): () => void;
 }
@@ -135,7 +135,7 @@ export class PartitionConsumer {
     this.#busy = true;
     await work();
     this.#busy = false;
-    this.#context.onIdle();
+    this.#context.onIdle(this);
   }
 
   /** Asks the consumer where to resume, if it stores its own position. */

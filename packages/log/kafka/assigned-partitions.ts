@@ -2,7 +2,7 @@ import { PartitionConsumer, type PartitionConsumerContext } from '../group/parti
 import { partitionName, type Lease, type TopicPartition } from '../group/store.ts';
 import type { LogRecord, SubscribeOptions } from '../port.ts';
 import { createCommitBatcher, requireCommitResult, type CommitBatcher } from './commit-batcher.ts';
-import { Prefetcher } from './prefetcher.ts';
+import { Prefetcher } from './fetching/prefetcher.ts';
 import type { CommittedOffset } from './broker-connection.ts';
 import { fetchCommittedOffsets } from './positions.ts';
 import type { KafkaGroupRuntime, GroupSession } from './session.ts';
@@ -16,8 +16,6 @@ export interface KafkaSubscribeOptions extends SubscribeOptions {
 }
 
 interface AssignedPartitionsOptions extends KafkaGroupRuntime {
-  /** The name prefix of this member's own connections. */
-  channel: string;
   session: GroupSession;
   subscription: KafkaSubscribeOptions;
   handle(batch: LogRecord[]): Promise<void>;
@@ -47,10 +45,10 @@ export class AssignedPartitions {
       cluster,
       clock,
       logger,
-      channel,
+      fetchers,
       session,
       handle,
-      subscription: { loadPosition, skip, isForeign, gatherMs = 0, maxBatchSize = DEFAULT_BATCH_SIZE },
+      subscription: { loadPosition, skip, isForeign, waiters, gatherMs = 0, maxBatchSize = DEFAULT_BATCH_SIZE },
     } = options;
     this.#options = options;
     this.#commits = createCommitBatcher(
@@ -59,7 +57,8 @@ export class AssignedPartitions {
       (lease) => this.#holds(lease),
       (lease) => this.#consumers.get(partitionName(lease))?.stopping === true,
     );
-    this.#prefetcher = new Prefetcher({ cluster, clock, logger, channel, batch: maxBatchSize, gatherMs, isForeign });
+    const fetcher = isForeign ? fetchers.foreign : fetchers.own;
+    this.#prefetcher = new Prefetcher({ fetcher, clock, batch: maxBatchSize, gatherMs, waiters });
     this.#context = {
       clock,
       logger,
@@ -69,7 +68,7 @@ export class AssignedPartitions {
       store: { commit: async (lease, next) => requireCommitResult(await this.#commits.add({ lease, next })) },
       commitIntervalMs: COMMIT_INTERVAL_MS,
       hasValidLease: () => session.hasValidLease,
-      onIdle: () => this.#prefetcher.schedule(),
+      onIdle: (consumer) => this.#prefetcher.notify(consumer),
       listen: () => () => undefined,
     };
   }
@@ -128,7 +127,7 @@ export class AssignedPartitions {
     const lease = { group, member, topic, partition, epoch: this.#epoch };
     const consumer = new PartitionConsumer({ lease, position: known?.next ?? begin }, this.#context);
     this.#consumers.set(partitionName(lease), consumer);
-    this.#prefetcher.add(lease, consumer);
+    this.#prefetcher.add(consumer);
     // The start offset is committed, so that any later member of the group starts there too.
     if (!known)
       this.#commits.add({ lease, next: begin }).catch((err: unknown) => {
@@ -152,7 +151,7 @@ export class AssignedPartitions {
   async #drop(consumer: PartitionConsumer): Promise<void> {
     await consumer.drain();
     const name = partitionName(consumer.lease);
-    this.#prefetcher.remove(consumer.lease, consumer);
+    this.#prefetcher.remove(consumer);
     if (this.#consumers.get(name) === consumer) this.#consumers.delete(name);
     if (!this.#stopping) this.#options.onReleased();
   }

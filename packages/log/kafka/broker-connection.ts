@@ -29,7 +29,7 @@ export interface BrokerConnection {
   initProducerId(): Promise<BrokerResponse & ProducerIdentity>;
   produce(request: ProduceRequest): Promise<(TopicPartition & BrokerResponse & { offset: number })[]>;
 
-  fetch(request: FetchRequest): Promise<FetchedPartition[]>;
+  fetch(request: FetchRequest): Promise<FetchResponse>;
   /** Finds the first offset at or after a time; -1 where there is none. `time` may also be `EARLIEST` or `LATEST`. */
   listOffsets(
     wanted: (TopicPartition & { time: number })[],
@@ -113,7 +113,24 @@ export interface FetchRequest {
   isolation?: Isolation;
   maxWaitMs: number;
   maxBytes: number;
-  wanted: (TopicPartition & { from: number; maxBytes: number })[];
+  wanted: WantedPartition[];
+  /** Default: `WITHOUT_SESSION`. */
+  session?: SessionStep;
+}
+export interface WantedPartition extends TopicPartition {
+  from: number;
+  maxBytes: number;
+}
+/** A request's place in a [fetch session](fetching/fetch-session.ts), and the partitions that leave the session with it. */
+export interface SessionStep {
+  id: number;
+  epoch: number;
+  forgotten: TopicPartition[];
+}
+export interface FetchResponse extends BrokerResponse {
+  sessionId: number;
+  /** Within a session, only the partitions that have changed. A broker that throttles a client lists none. */
+  partitions: FetchedPartition[];
 }
 export interface FetchedPartition extends TopicPartition, BrokerResponse {
   /** The partition's end: the offset that its next record will get. */
@@ -165,6 +182,8 @@ export const ALL_REPLICAS = -1;
 export const WORK_TIMEOUT_MS = 30_000;
 
 export const isolationLevel = (isolation?: Isolation): number => (isolation === 'read-committed' ? 1 : 0);
+
+export const WITHOUT_SESSION: SessionStep = { id: 0, epoch: -1, forgotten: [] };
 
 export const EARLIEST = -2;
 export const LATEST = -1;
@@ -250,4 +269,12 @@ export function groupPartitionsByTopic<Wanted extends TopicPartition>(
     else topics.set(each.topic, [each]);
   }
   return [...topics];
+}
+
+/** Lists the numbers of partitions by their topic. */
+export function listByTopic(all: TopicPartition[]): { topic: string; partitions: number[] }[] {
+  return groupPartitionsByTopic(all).map(([topic, own]) => ({
+    topic,
+    partitions: own.map(({ partition }) => partition),
+  }));
 }

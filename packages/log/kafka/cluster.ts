@@ -99,6 +99,10 @@ export class KafkaCluster {
     return node;
   }
 
+  cachedLeader({ topic, partition }: TopicPartition): BrokerNode | undefined {
+    return this.#brokers.get(this.#topics.get(topic)?.get(partition) ?? -1);
+  }
+
   /** Returns the partitions of a topic by their leader, as far as the cache knows them. */
   cachedLeaders(topic: string): Map<BrokerNode, number[]> {
     const byLeader = new Map<BrokerNode, number[]>();

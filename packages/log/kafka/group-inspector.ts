@@ -95,7 +95,8 @@ export class GroupInspector {
   async #fetch(of: TopicPartition, from: number, maxBytes: number): Promise<FetchedPartition> {
     const [page] = await this.#cluster.callLeaders(
       [{ ...of, from, maxBytes }],
-      (connection, wanted) => connection.fetch({ maxWaitMs: 0, maxBytes, wanted, isolation: 'read-committed' }),
+      async (connection, wanted) =>
+        (await connection.fetch({ maxWaitMs: 0, maxBytes, wanted, isolation: 'read-committed' })).partitions,
       COUNT_CHANNEL,
     );
     // A broker that throttles a client answers without partitions.

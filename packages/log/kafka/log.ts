@@ -17,6 +17,7 @@ import {
   type KafkaTls,
 } from './broker-connection.ts';
 import { ConnectionPool } from './connection-pool.ts';
+import { SharedFetcher } from './fetching/shared-fetcher.ts';
 import { GroupInspector } from './group-inspector.ts';
 import { surveyGroups } from './group-survey.ts';
 import { KafkaGroupMember } from './member.ts';
@@ -103,7 +104,11 @@ export async function openKafkaLog(options: KafkaLogOptions): Promise<KafkaLog> 
     lingerMs: options.lingerMs ?? 1,
     deliveryMs: options.deliveryMs ?? 30_000,
   });
-  const runtime = { cluster, clock, logger, sessionMs, rebalanceMs };
+  const fetchers = {
+    own: new SharedFetcher({ cluster, clock, logger, isForeign: false }),
+    foreign: new SharedFetcher({ cluster, clock, logger, isForeign: true }),
+  };
+  const runtime = { cluster, fetchers, clock, logger, sessionMs, rebalanceMs };
   const members = new Set<KafkaGroupMember>();
   return {
     features: kafkaLogFeatures,

@@ -63,7 +63,6 @@ export class KafkaGroupMember implements Subscription {
     this.#session = new GroupSession(runtime, group, (error) => this.#handleError(error));
     this.#assigned = new AssignedPartitions({
       ...runtime,
-      channel: this.#channel,
       session: this.#session,
       subscription,
       handle,

@@ -48,7 +48,7 @@ async function fetchPage(
   const wanted = [{ ...of, from, maxBytes }];
   const [answer] = await cluster.callLeaders(
     wanted,
-    (connection) => connection.fetch({ maxWaitMs: 0, maxBytes, wanted }),
+    async (connection) => (await connection.fetch({ maxWaitMs: 0, maxBytes, wanted })).partitions,
     READ_CHANNEL,
   );
   if (answer?.error === 'OFFSET_OUT_OF_RANGE') {

@@ -4,11 +4,14 @@ import { Signal } from '../group/signal.ts';
 import { HEARTBEAT_CHANNEL, type KafkaCluster } from './cluster.ts';
 import type { KafkaErrorCode } from './error-codes.ts';
 import { toLogError, requireSuccess } from './failure.ts';
+import type { SharedFetcher } from './fetching/shared-fetcher.ts';
 import type { MemberIdentity } from './broker-connection.ts';
 
 /** The dependencies and settings that all group members of one log share. */
 export interface KafkaGroupRuntime {
   cluster: KafkaCluster;
+  /** The fetchers for topics of envelopes, and for the topics of other producers. */
+  fetchers: Record<'own' | 'foreign', SharedFetcher>;
   clock: Clock;
   logger?: Logger;
   /** A member without a heartbeat for this long loses its partitions. */
@@ -16,6 +19,8 @@ export interface KafkaGroupRuntime {
   /** How long a running batch may delay the move of its partition to another member. */
   rebalanceMs: number;
 }
+
+type SessionRuntime = Omit<KafkaGroupRuntime, 'fetchers'>;
 
 const MAX_HEARTBEAT_INTERVAL_MS = 1_000;
 const LEAVE_RETRY_DELAY_MS = 250;
@@ -30,7 +35,7 @@ export const MEMBERSHIP_LOST_CODES: ReadonlySet<KafkaErrorCode> = new Set<KafkaE
 
 /** A member's session with the group's coordinator: its id and generation, its heartbeats, and how long its assignment is valid. */
 export class GroupSession {
-  readonly #runtime: KafkaGroupRuntime;
+  readonly #runtime: SessionRuntime;
   readonly #onResponse: (error: KafkaErrorCode) => void;
   readonly #heartbeatDue: Signal;
   #identity: MemberIdentity;
@@ -40,7 +45,7 @@ export class GroupSession {
   /**
    * @param onResponse called with the error code of each coordinator response for the current member id and generation.
    */
-  constructor(runtime: KafkaGroupRuntime, group: string, onResponse: (error: KafkaErrorCode) => void) {
+  constructor(runtime: SessionRuntime, group: string, onResponse: (error: KafkaErrorCode) => void) {
     this.#runtime = runtime;
     this.#onResponse = onResponse;
     this.#heartbeatDue = new Signal(runtime.clock);

@@ -30,6 +30,7 @@ export async function startConsumer(running: RunningView): Promise<Stoppable> {
       topics: [...view.fold.topics],
       maxBatchSize: BATCH_SIZE,
       gatherMs: GATHER_MS,
+      waiters: running.arrivals.waiters,
       loadPosition: async (topic, partition) => (await openLive(running)).positionOf({ topic, partition }),
     },
     (records) =>

@@ -35,7 +35,7 @@ export function openReadModel(declared: DeclaredReadModel, reading: Reading, con
     runtime,
     parking: new Parking({ lot, group, key: reading.parkingKey, events: reading.events, ...runtime }),
     // All versions share their hints, since a process may read the rows of another version.
-    arrivals: new Arrivals(`${service}.${storedNameOf(declared)}`, runtime.clock, context.wakeup ?? localWakeup()),
+    arrivals: new Arrivals({ service, name: storedNameOf(declared) }, runtime.clock, context.wakeup ?? localWakeup()),
     viewMetrics: context.use(viewMetrics),
     checkTenants: createTenantCheck(context),
     expiries,

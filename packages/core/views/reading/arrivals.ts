@@ -1,6 +1,7 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import { keyedChannel } from '@tradewind/chassis/hints/channels.ts';
 import { Expectation } from '@tradewind/chassis/hints/expectation.ts';
+import { HintedWaiters } from '@tradewind/chassis/hints/waiters.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 
 /** The polling interval of a waiting read, if a process that gives no hints may fold the stream. */
@@ -15,12 +16,16 @@ export function commitsChannel(view: string): string {
 export class Arrivals {
   /** The channel that is hinted after each commit of the view. */
   readonly commits: string;
+  /** The reads that wait for any read model of the service. Its read models share their fetches, so they rest together. */
+  readonly waiters: HintedWaiters;
   readonly #family: string;
   readonly #clock: Clock;
   readonly #wakeup: Wakeup;
 
-  /** @param view a name that is the same in all processes, and unique among all services. */
-  constructor(view: string, clock: Clock, wakeup: Wakeup) {
+  /** @param name a name that is the same in all processes, and unique in the service */
+  constructor({ service, name }: { service: string; name: string }, clock: Clock, wakeup: Wakeup) {
+    const view = `${service}.${name}`;
+    this.waiters = new HintedWaiters(service, clock, wakeup);
     this.commits = commitsChannel(view);
     this.#family = `folded:${view}`;
     this.#clock = clock;
@@ -44,6 +49,7 @@ export class Arrivals {
       for (;;) {
         expectation.rearm();
         if (await arrived()) return true;
+        this.waiters.announce();
         const left = until - this.#clock.elapsed();
         if (left <= 0) return false;
         await this.#clock.sleep(Math.min(left, expectation.pauseMs(POLL_INTERVAL_MS)), expectation.signal);

@@ -56,14 +56,11 @@ function dependenciesOfList(term: string | undefined, found: StoredRow[] = []): 
   return term === undefined ? [ANY_ROW] : [termName(term), ...found.map(({ key }) => rowName(key))];
 }
 
-/**
- * Tells which rows have changed from the records that the live generation has folded.
- * @param commits the channel that is hinted after each commit of the view.
- */
-export function changesOf({ view, store, catalogues }: RunningView, commits: string): ChangeSource {
+/** Tells which rows have changed from the records that the live generation has folded. */
+export function changesOf({ view, store, catalogues, arrivals }: RunningView): ChangeSource {
   return {
     name: sourceOf(view),
-    channelsOf: () => [commits],
+    channelsOf: () => [arrivals.commits],
     async readHead() {
       const all = await catalogues.all();
       const own = all.get(view.version)?.live;
@@ -74,6 +71,8 @@ export function changesOf({ view, store, catalogues }: RunningView, commits: str
       return { copy: own ?? FOREIGN + generation, offsets: toOffsets(await store.positions(generation)) };
     },
     async namesIn(records, { copy: generation }) {
+      // An open stream asks after each commit, and waits for the next.
+      if (records.length > 0) arrivals.waiters.announce();
       if (records.length > 0 && generation.startsWith(FOREIGN)) return undefined;
       const keys = [...new Set(records.flatMap((record) => intentOf(view.fold, record)?.step?.key ?? []))];
       if (keys.length === 0) return [];

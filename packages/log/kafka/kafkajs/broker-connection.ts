@@ -6,14 +6,16 @@ import { requireSupportedBroker, type VersionRange } from '../supported-broker.t
 import {
   groupPartitionsByTopic,
   isolationLevel,
+  listByTopic,
   ALL_REPLICAS,
   SET,
   TOPIC_RESOURCE,
+  WITHOUT_SESSION,
   WORK_TIMEOUT_MS,
   BrokerConnectionError,
   type BrokerAddress,
-  type FetchedPartition,
   type FetchRequest,
+  type FetchResponse,
   type BrokerConnection,
   type BrokerConnectionOptions,
   type ProduceRequest,
@@ -321,13 +323,16 @@ function recordRequests(
 
 function fetchRecords(
   inner: KafkajsInternals,
-  { maxWaitMs, maxBytes, wanted, isolation }: FetchRequest,
-): RequestExchange<FetchedPartition[]> {
+  { maxWaitMs, maxBytes, wanted, isolation, session = WITHOUT_SESSION }: FetchRequest,
+): RequestExchange<FetchResponse> {
   const { request } = createExchange(
     inner,
     'Fetch',
     FETCH_VERSION,
   )({
+    sessionId: session.id,
+    sessionEpoch: session.epoch,
+    forgottenTopics: listByTopic(session.forgotten),
     maxWaitTime: maxWaitMs,
     minBytes: 1,
     maxBytes,

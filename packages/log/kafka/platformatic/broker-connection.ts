@@ -29,16 +29,18 @@ import {
   tlsOptions,
   groupPartitionsByTopic,
   isolationLevel,
+  listByTopic,
   CONNECT_TIMEOUT_MS,
   ALL_REPLICAS,
   SET,
   TOPIC_RESOURCE,
+  WITHOUT_SESSION,
   WORK_TIMEOUT_MS,
   BrokerConnectionError,
   type BrokerAddress,
   type EncodedRequest,
-  type FetchedPartition,
   type FetchRequest,
+  type FetchResponse,
   type BrokerConnection,
   type BrokerConnectionOptions,
   type ProduceRequest,
@@ -46,7 +48,6 @@ import {
 
 const MECHANISMS = { plain: 'PLAIN', 'scram-sha-256': 'SCRAM-SHA-256', 'scram-sha-512': 'SCRAM-SHA-512' } as const;
 const GROUP_KEY = 0;
-const NO_SESSION = { id: 0, epoch: -1 };
 const ANY_EPOCH = -1;
 
 /**
@@ -109,7 +110,7 @@ export async function connectPlatformatic(
   };
 }
 
-const fetch = createAPI<Parameters<typeof fetchV11.createRequest>, FetchedPartition[]>(
+const fetch = createAPI<Parameters<typeof fetchV11.createRequest>, FetchResponse>(
   fetchV11.api.key,
   FETCH_VERSION,
   fetchV11.createRequest,
@@ -270,7 +271,7 @@ function recordRequests({
         })),
       );
     },
-    async fetch({ maxWaitMs, maxBytes, wanted, isolation }: FetchRequest) {
+    async fetch({ maxWaitMs, maxBytes, wanted, isolation, session = WITHOUT_SESSION }: FetchRequest) {
       const topics = groupPartitionsByTopic(wanted).map(([topic, partitions]) => ({
         topicId: topic,
         partitions: partitions.map(({ partition, from, maxBytes: most }) => ({
@@ -288,10 +289,10 @@ function recordRequests({
           1,
           maxBytes,
           isolationLevel(isolation),
-          NO_SESSION.id,
-          NO_SESSION.epoch,
+          session.id,
+          session.epoch,
           topics,
-          [],
+          listByTopic(session.forgotten),
           '',
         ),
       );
