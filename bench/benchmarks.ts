@@ -28,6 +28,7 @@ import { idle } from './scaling/idle.ts';
 import { many } from './scaling/many.ts';
 import { reaction } from './scaling/reaction.ts';
 import { cycles } from './scaling/whole-cycles.ts';
+import { shopCost } from './shop/cost.ts';
 import { cost } from './topologies/cost.ts';
 import { errors } from './topologies/errors.ts';
 import { viewQueries } from './views/queries.ts';
@@ -63,6 +64,7 @@ export const benchmarks: Record<string, Benchmark> = {
   'scaling/idle': idle,
   'scaling/many': many,
   'scaling/reaction': reaction,
+  shop: shopCost,
   'topologies/cost': cost,
   'topologies/errors': errors,
   views: viewQueries,

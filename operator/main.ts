@@ -5,12 +5,13 @@ import { serveAdmin } from '@tradewind/chassis/http/express/admin.ts';
 import type { Handler } from '@tradewind/chassis/http/raw.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
+import { collectProcessMetrics } from '@tradewind/chassis/system/process-metrics.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { runUntilSignal } from '@tradewind/chassis/system/run.ts';
 import { listenHost } from '@tradewind/host/config.ts';
 import { exitWithError } from '@tradewind/host/exit-with-error.ts';
 import { listener } from '@tradewind/host/listener.ts';
-import { collectDefaultMetrics, Registry } from 'prom-client';
+import { Registry } from 'prom-client';
 import { registerCanaryMetrics } from './canary/metrics.ts';
 import { config } from './config.ts';
 import { withDecisions } from './explain/serve-decisions.ts';
@@ -38,7 +39,7 @@ try {
   const { POD_NAME: identity = `${hostname()}-${process.pid}`, REACH_PODS: reachesPods = source !== 'kubeconfig' } =
     settings;
   const metrics = new Registry();
-  collectDefaultMetrics({ register: metrics });
+  collectProcessMetrics(metrics);
   const logger = systemLogger({ service: NAME, level: settings.LOG_LEVEL });
   const runtime = { clock, random, logger, metrics };
   logger.info({ ...describeCluster(cluster), identity }, 'the operator acts on this cluster and namespace');

@@ -3,11 +3,11 @@ import { RetryingClient } from '@tradewind/client/client.ts';
 import { expectStatus, receiveStock, registerWorkload } from '@tradewind/shop/demo/register.ts';
 import { countSettledOrders } from '@tradewind/shop/demo/count-settled-orders.ts';
 import { fetchOutcomes, type Outcomes } from '@tradewind/shop/demo/outcomes.ts';
-import { createWorkload, type OrderToPlace, type WorkloadStep } from '@tradewind/shop/demo/workload.ts';
+import { createWorkload, type OrderToPlace, type Workload, type WorkloadStep } from '@tradewind/shop/demo/workload.ts';
 import type { Load, Pressure } from './load.ts';
 import type { MeasuredProgram } from './measured-program.ts';
 
-const POLL_MS = 50;
+const POLL_MS = 100;
 
 export interface LoadOptions {
   client: RetryingClient;
@@ -51,10 +51,15 @@ export async function loadShop(
   }
 }
 
-/**
- * Registers products and customers with a program, and makes a load of orders for them.
- * Neither stock nor credit runs out, so a fast program gets the same work as a slow one.
- */
+/** Creates a workload in which neither stock nor credit runs out, so that a fast program gets the same work as a slow one. */
+export function createAmpleWorkload(seed: number, { products, customers }: ShopSize): Workload {
+  const plan = createWorkload(seed, { products, customers, orders: 1_000_000 });
+  for (const product of plan.products) product.stock = 1_000_000;
+  for (const customer of plan.customers) customer.creditLimit = 2_000_000_000;
+  return plan;
+}
+
+/** Registers products and customers with a program, and makes a load of orders for them. */
 export async function prepareLoad({
   seed,
   products,
@@ -62,9 +67,7 @@ export async function prepareLoad({
   hotProduct,
   ...options
 }: ShopOptions): Promise<ClosedLoopLoad> {
-  const plan = createWorkload(seed, { products, customers, orders: 1_000_000 });
-  for (const product of plan.products) product.stock = 1_000_000;
-  for (const customer of plan.customers) customer.creditLimit = 2_000_000_000;
+  const plan = createAmpleWorkload(seed, { products, customers });
   await registerWorkload(options.client, plan, options.run, () => undefined);
   const steps = hotProduct ? withProduct(plan.steps(), hotProduct) : plan.steps();
   const load = new ClosedLoopLoad({ ...options, steps });
@@ -89,6 +92,8 @@ export class ClosedLoopLoad implements Load {
   #before = 0;
   #failure: Error | undefined;
   settled = 0;
+  /** How often the load has asked for the count of settled orders. */
+  polls = 0;
 
   constructor(options: LoadOptions) {
     this.#options = options;
@@ -135,6 +140,7 @@ export class ClosedLoopLoad implements Load {
 
   async refresh(): Promise<void> {
     if (this.#failure) throw this.#failure;
+    this.polls += 1;
     this.settled = (await countSettledOrders(this.#options.client)) - this.#before;
   }
 

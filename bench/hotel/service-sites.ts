@@ -1,10 +1,10 @@
-import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { findFreePorts } from '@tradewind/run/os/ports.ts';
 import { launch } from '../../test/bed/launch.ts';
 import { startDatabaseServer } from '../../test/bed/postgres.ts';
 import type { Project } from '../../test/bed/project.ts';
 import { ServingProcess } from '../../test/bed/serving-process.ts';
+import { findContainerPids } from '../../test/bed/shop.ts';
 import { sql } from '../../test/harness/database.ts';
 import { listBreaches } from '../embedded/measured-program.ts';
 import { startRestate } from '../restate/server.ts';
@@ -29,9 +29,6 @@ const COUNTS = `
     'loads of streams', sum(calls) filter (where query like '%join snapshots%')) as counts
   from pg_stat_statements`;
 
-/** Returns the id of a container's first process. */
-const pidOf = (id: string) => Number(execFileSync('docker', ['inspect', '--format', '{{.State.Pid}}', id]));
-
 export async function openOurs(
   installed: Project,
   processes: number,
@@ -41,7 +38,7 @@ export async function openOurs(
   const system = await launch(project, 'compose', { processes });
   await system.restartPostgres({ ...settings, shared_preload_libraries: 'pg_stat_statements' });
   await sql(system.superuserUrl(), 'create extension pg_stat_statements');
-  const servers = system.containers.map(({ name, id }) => ({ name, pid: pidOf(id) }));
+  const servers = Object.entries(await findContainerPids(system)).map(([name, pid]) => ({ name, pid }));
   const brokers = servers.filter(({ name }) => name !== 'postgres');
   return {
     origins: [system.origin()],

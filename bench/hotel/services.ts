@@ -3,14 +3,14 @@ import { withBed } from '../../test/bed/bed.ts';
 import { installProject } from '../../test/bed/install.ts';
 import type { Benchmark } from '../benchmark.ts';
 import { processTreeUsage } from '../embedded/process-usage.ts';
+import { warmUp } from '../embedded/warm-up.ts';
 import { row, type BenchmarkRow, type Goal } from '../result.ts';
 import { BookingLoad } from './booking-load.ts';
 import { openOurs, openRestate, type ServiceSite } from './service-sites.ts';
 
 const SIZES = [1, 2, 4];
+const RATE_GOALS: Record<number, Goal> = { 1: { ratio: 2 }, 4: { ratio: 1.5 } };
 const IN_FLIGHT_A_PROCESS = 32;
-/** Each process gets this many bookings before it is measured. */
-const WARM_UP = 1_000;
 /** A backend of PostgreSQL reports its counts at most once a second. */
 const REPORTED_AFTER_MS = 1_100;
 
@@ -56,7 +56,7 @@ async function measureSite(
   const load = new BookingLoad(site.origins, site.token);
   const turns: Turns = { busy: [], alone: [] };
   const window = IN_FLIGHT_A_PROCESS * size;
-  while (load.settled < WARM_UP * size) await measure(site, load, window, 5_000);
+  await warmUp(async () => (await measure(site, load, window, 5_000))[RATE] ?? 0, { isShort: runs === 1, say });
   for (let run = 1; run <= runs; run += 1) {
     const [busy, alone] = [await measure(site, load, window, 4_000), await measure(site, load, 1, 1_500)];
     turns.busy.push(busy);
@@ -100,12 +100,12 @@ function rowsOf(size: number, { ours, peer }: { ours: Turns; peer: Turns }): Ben
       better: what === RATE ? 'higher' : 'lower',
       ours: valuesOf(ours[phase], what),
       ...(unit && { peer: { name: 'Restate', values: valuesOf(peer[phase], what) }, unpaired: true }),
-      ...(size === 2 && { goal }),
+      ...(goal && { goal }),
     });
   const counts = Object.keys({ ...ours.busy[0] }).filter((what) => ![RATE, P50, NODE, CPU].includes(what));
   return [
-    toRow('alone', P50, 'ms', { ratio: 0.5 }),
-    toRow('busy', RATE, '1/s', { ratio: 1 }),
+    toRow('alone', P50, 'ms', size === 2 ? { ratio: 0.5 } : undefined),
+    toRow('busy', RATE, '1/s', RATE_GOALS[size]),
     ...[NODE, CPU].map((what) => toRow('busy', what, 'ms')),
     ...counts.map((what) => toRow('busy', what, '')),
   ];
@@ -120,7 +120,7 @@ const method = [
     'Kafka, RabbitMQ and PostgreSQL are in containers, with TLS. The guests are those of the hotel on `serve`, 32 for each process of a service. ' +
     'Two cores cannot show a speed-up, so the rows count what a booking costs. Background work is included. Packets stand for the requests to a broker.',
   'On Restate, the bookings call the rooms in other processes, through one Restate server. They have no gateway, token, events or view, and reach PostgreSQL by a Unix socket. ' +
-    'Each side is started once for each size, and has all its turns in a row, since the idle servers of one side would take CPU from the other. The books are checked afterwards.',
+    'Each side is started once for each size, gets full load until its rate is steady, and has all its turns in a row, since the idle servers of one side would take CPU from the other. The books are checked afterwards.',
 ].join('\n\n');
 
 const limits =

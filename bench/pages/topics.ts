@@ -12,7 +12,7 @@ export interface Topic {
 const ORDERS: Topic = {
   file: 'orders',
   title: 'What an order costs',
-  benchmarks: ['hotel', 'hotel/quiet', 'hotel/services', 'hotel/slow-flushes', 'observability'],
+  benchmarks: ['shop', 'hotel', 'hotel/quiet', 'hotel/services', 'hotel/slow-flushes', 'observability'],
 };
 
 const inBalancing = (...names: string[]) => names.map((name) => `balancing/${name}`);

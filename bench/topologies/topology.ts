@@ -14,7 +14,7 @@ import { tokenIdentity } from '@tradewind/run/running-system/token-identity.ts';
 import { openHost } from '@tradewind/run/start/host.ts';
 import { findOrphan } from '@tradewind/run/start/postgres/pid-file.ts';
 import type { Bed } from '../../test/bed/bed.ts';
-import { findServerPids, prepareShopOnCompose } from '../../test/bed/shop.ts';
+import { findContainerPids, prepareShopOnCompose } from '../../test/bed/shop.ts';
 import { loadShop } from './shop/loaded.ts';
 
 /** The shop in one topology. `ServiceProcess` supervises the processes of both, so they start and restart alike. */
@@ -76,7 +76,7 @@ export const startAsServices: StartTopology = async (bed) => {
   bed.defer(() => platform.stop());
   const reach = readAnnouncement(platform.folder);
   if (!reach) throw new Error(`The platform in ${folder} has not announced its servers.`);
-  return { ...platform, reach, processes: platform.services, servers: await findServerPids(platform) };
+  return { ...platform, reach, processes: platform.services, servers: await findContainerPids(platform) };
 };
 
 /** Returns the process that runs a service. */

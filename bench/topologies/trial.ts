@@ -12,7 +12,7 @@ import { MONOLITH, startAsServices, startMonolith, type StartTopology, type Topo
 const GIVE_UP_MS = 600_000;
 const SHOP = { seed: 1, products: 200, customers: 100 };
 
-export const RUN = 'load';
+const RUN = 'load';
 export const FULL_LOAD = { window: 80 };
 export const SMALL_ORDER: NewOrder = { customerId: 'ada', productId: 'lantern', paymentMethod: 'card-ok' };
 

@@ -1,7 +1,6 @@
 # Values that survive failures: two replicas of each service, three Kafka brokers and three RabbitMQ nodes, on three worker nodes.
-# PostgreSQL stays a single pod. The nodes share the few CPUs of one machine, so services sample their event loop less often, and
-# servers have fewer threads.
-gateway: &twice { replicas: 2, settings: { EVENT_LOOP_SAMPLE_MS: "100" } }
+# PostgreSQL stays a single pod. The nodes share the few CPUs of one machine, so servers have fewer threads.
+gateway: &twice { replicas: 2 }
 orders: *twice
 customers: *twice
 inventory: *twice

@@ -1,6 +1,6 @@
 # Values for failures of the services' pods and nodes on a small machine: two replicas of each service on the workers, and one of each
 # server on the control plane, which does not fail. charts/platform/values-failures.yaml also replicates the brokers.
-gateway: &twice { replicas: 2, settings: { EVENT_LOOP_SAMPLE_MS: "100" } }
+gateway: &twice { replicas: 2 }
 orders: *twice
 customers: *twice
 inventory: *twice

@@ -69,9 +69,9 @@ export const processConfig = {
     ),
   EVENT_LOOP_SAMPLE_MS: milliseconds
     .refine((ms) => ms > 0, 'must be 1 or more')
-    .default(10)
+    .default(100)
     .describe(
-      'Time between two samples of `nodejs_eventloop_lag_*`, 1 or more. An idle service reports this much lag. At 100, an idle service takes less CPU',
+      'Time between two samples of `nodejs_eventloop_lag_*`, 1 or more. A shorter time notices briefer stalls, and takes more CPU',
     ),
   KEEP_ALIVE_TIMEOUT_MS: milliseconds
     .min(1_000, 'must be from 1000 to 86400000 milliseconds')

@@ -17,11 +17,12 @@ import type { Service, ServiceRuntime } from '@tradewind/chassis/service.ts';
 import { timeForCalls } from '@tradewind/chassis/stop-budget.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemLogger, type LogEntry } from '@tradewind/chassis/system/logger.ts';
+import { collectProcessMetrics } from '@tradewind/chassis/system/process-metrics.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { runUntilSignal } from '@tradewind/chassis/system/run.ts';
 import type { ReplaceProcess } from '@tradewind/core/parts/runtime/shared-process.ts';
 import { noTracer } from '@tradewind/chassis/tracer.ts';
-import { collectDefaultMetrics, Registry } from 'prom-client';
+import { Registry } from 'prom-client';
 import { z } from 'zod';
 import { SharedPort } from './active-passive/shared-port.ts';
 import { standBy } from './active-passive/stand-by.ts';
@@ -80,7 +81,7 @@ export async function runService<Config extends Schema, M extends RunnableServic
       : (entry: LogEntry) => exportLogLine(exporting, entry);
     const logger = systemLogger({ service: definition.name, level: settings.LOG_LEVEL, observe });
     const metrics = new Registry();
-    collectDefaultMetrics({ register: metrics, eventLoopMonitoringPrecision: settings.EVENT_LOOP_SAMPLE_MS });
+    collectProcessMetrics(metrics, settings.EVENT_LOOP_SAMPLE_MS);
     const { tracer, close: closeTracer } = await openTracer({
       service: definition.name,
       env,

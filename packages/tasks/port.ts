@@ -40,6 +40,8 @@ export interface Tasks {
   ): Promise<Consumer>;
 
   depths(): Promise<QueueDepth[]>;
+  /** Counts the dead letters of queues that this client has declared. On RabbitMQ, that is far cheaper than `depths`. */
+  countDeadLetters(queues: readonly string[]): Promise<Map<string, number>>;
   /**
    * Reads up to `limit` of a queue's dead letters, oldest first. Only a few are in memory at a time, beside those that `sift` keeps.
    * @throws CodedError `queue-unknown`

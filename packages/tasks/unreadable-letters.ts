@@ -15,7 +15,7 @@ const MAX_LISTED = 10_000;
 const MAX_REDRIVES = 50;
 
 interface Options extends Pick<ServiceRuntime, 'clock' | 'logger'> {
-  tasks: Pick<Tasks, 'depths' | 'deadLetters' | 'redrive'>;
+  tasks: Pick<Tasks, 'countDeadLetters' | 'deadLetters' | 'redrive'>;
   queues: readonly string[];
   /** The commands and events that this process can read. */
   known: readonly MessageDefinition[];
@@ -72,8 +72,8 @@ export function startRedrivingUnreadable({ tasks, queues, known, isGivenUp, cloc
   }
 
   async function sweepAll(): Promise<void> {
-    for (const { queue, dead } of await tasks.depths()) {
-      if (dead && queues.includes(queue)) await sweep(queue, dead);
+    for (const [queue, dead] of await tasks.countDeadLetters(queues)) {
+      if (dead > 0) await sweep(queue, dead);
       else if (listings.get(queue)?.dead !== undefined) listings.delete(queue);
     }
   }

@@ -13,7 +13,9 @@ export async function prepareShopOnCompose(name: string, data: string): Promise<
 }
 
 /** Returns the process id of each server, by its name. */
-export async function findServerPids({ containers }: ComposePlatform): Promise<Record<string, number>> {
+export async function findContainerPids({
+  containers,
+}: Pick<ComposePlatform, 'containers'>): Promise<Record<string, number>> {
   const pids: Record<string, number> = {};
   for (const { name, id } of containers) pids[name] = Number(await docker('inspect', '--format', '{{.State.Pid}}', id));
   return pids;

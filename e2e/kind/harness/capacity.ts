@@ -31,7 +31,7 @@ An order costs more here than in the compose topology:
 
 *One of everything* is the chart's \`values.yaml\`, and *With replicas* its \`values-failures.yaml\`. On these two cores replicas
 only add cost; more were not measured. For more orders, add cores first, and start from \`values-production.yaml\`. The
-[partitions](/docs/operate/scaling.md#partitions) limit the pods of a service. To lower the idle cost of a small installation, copy \`EVENT_LOOP_SAMPLE_MS\`,
+[partitions](/docs/operate/scaling.md#partitions) limit the pods of a service. To lower the idle cost of a small installation, copy
 \`rabbitmq.schedulers\` and \`kafka.config\` from \`values-failures.yaml\`.
 `;
 const SECTION = /^(?=## )/m;

@@ -29,7 +29,7 @@ interface RelayWorkerOptions extends Omit<PassOptions, 'stopping'> {
  */
 const BACKOFF: Backoff = { firstMs: 65, maxMs: 2_000, jitter: 0.5 };
 /** The delete of published rows waits this long for the next scan, so that both share one statement. */
-const DELETE_DELAY_MS = 100;
+const DELETE_DELAY_MS = 250;
 
 /**
  * Decides when the relay makes its next pass over one lane of the outbox: only while it holds the lease, on a wakeup or

@@ -11,7 +11,7 @@ import { reorderAcrossKeys } from './reorder.ts';
 import { describeMessages, describeMessage } from './describe.ts';
 
 const operations = portOperations('tasks', {
-  reading: ['depths', 'deadLetters'],
+  reading: ['depths', 'countDeadLetters', 'deadLetters'],
   changing: ['declare', 'publish', 'consume', 'addDeadLetter', 'redrive', 'discard'],
 });
 const { handle: handleOperation } = portOperations('tasks', { reading: [], changing: ['handle'] });

@@ -28,6 +28,7 @@ export function retriesConformance(use: () => TasksTestBed, features: TasksFeatu
     expect(Math.abs((letters[0]?.at ?? 0) - before)).toBeLessThan(60_000);
     await consumer.stop();
     await expectDepth({ ready: 0, unsettled: 0, retrying: 0, dead: 1 });
+    expect([...(await tasks.countDeadLetters([name]))]).toEqual([[name, 1]]);
   });
 
   test('a message that its consumer has kept elsewhere becomes a dead letter, and can be redriven', async () => {

@@ -17,6 +17,7 @@ import {
   type DeliveryOutcome,
 } from '../port.ts';
 import { attemptsOf, decideSettlement } from '../settlement.ts';
+import { deadCountsIn } from '../dead-counts.ts';
 import { SiftedLetters } from '../sift.ts';
 import { assertOwnQueue, queueChannel, requireQueue, routeToQueues, splitTemporaryQueues } from '../topology.ts';
 import { DurableTasks } from './durable.ts';
@@ -71,6 +72,7 @@ export function memoryTasks(options: MemoryTasksOptions): MemoryTasks {
     publish: async (messages) => client.publish(messages),
     consume: async (queue, { prefetch }, handle) => client.consume(queue, prefetch, handle),
     depths: async () => client.depths(),
+    countDeadLetters: async (queues) => deadCountsIn(client.depths(), queues),
     deadLetters: async (queue, limit, sift) => client.deadLetters(queue, new SiftedLetters(limit, sift)),
     addDeadLetter: async (queue, letter) => client.addDeadLetter(queue, letter),
     redrive: async (queue, ids) => client.redrive(queue, ids),

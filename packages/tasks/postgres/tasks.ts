@@ -6,6 +6,7 @@ import type { Logger } from '@tradewind/chassis/logger.ts';
 import type { Random } from '@tradewind/chassis/random.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import type { Tasks, TasksFeatures } from '../port.ts';
+import { deadCountsIn } from '../dead-counts.ts';
 import { SiftedLetters } from '../sift.ts';
 import { queueChannel } from '../topology.ts';
 import { Claims, type QueuesInCommit } from './claims.ts';
@@ -133,6 +134,7 @@ export async function openPostgresTasks(options: PostgresTasksOptions): Promise<
     delayOf: (queue) => fetchLoop.consumed(queue)?.delayMs ?? Infinity,
     consume: (queue, { prefetch }, handle) => consumers.consume(queue, prefetch, handle),
     depths: () => selectQueueDepths(database),
+    countDeadLetters: async (queues) => deadCountsIn(await selectQueueDepths(database), queues),
     deadLetters: (queue, limit, sift) => selectDeadLetters(database, topologies, queue, new SiftedLetters(limit, sift)),
     addDeadLetter: (queue, letter) => insertDeadLetter(database, topologies, queue, letter),
     async redrive(queue, ids) {

@@ -58,6 +58,14 @@ export async function readQueueDepths({
   });
 }
 
+export async function countDeadLetters(
+  queues: readonly string[],
+  requestChannels: readonly RequestChannel[],
+): Promise<Map<string, number>> {
+  const counted = await countMessages(queues.map(deadQueue), requestChannels, new Map());
+  return new Map(queues.map((queue) => [queue, counted.get(deadQueue(queue)) ?? 0]));
+}
+
 function isTaskQueue({ name, arguments: { 'x-dead-letter-exchange': exchange } }: ListedQueue): boolean {
   return exchange === movesExchange(name);
 }

@@ -7,7 +7,7 @@ import { SiftedLetters } from '../sift.ts';
 import { RabbitConnection } from './connection.ts';
 import { RabbitConsumers } from './consumers.ts';
 import { rabbitTasksFeatures } from './features.ts';
-import { readQueueDepths } from './queue-depths.ts';
+import { countDeadLetters, readQueueDepths } from './queue-depths.ts';
 import { DeadLetterQueues } from './dead-letters.ts';
 import { ManagementApi } from './management.ts';
 import { Mover } from './mover.ts';
@@ -110,6 +110,7 @@ export async function openRabbitTasks(options: RabbitTasksOptions): Promise<Task
         unsettled: (queue) => consumers.unsettled(queue),
         ...(management && { management }),
       }),
+    countDeadLetters: (queues) => countDeadLetters(queues, requestChannels),
     deadLetters: (queue, limit, sift) => deadLetters.list(queue, new SiftedLetters(limit, sift)),
     addDeadLetter: (queue, letter) => mover.addDeadLetter(queue, letter),
     redrive: (queue, ids) => deadLetters.redrive(queue, ids),

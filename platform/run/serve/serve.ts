@@ -8,13 +8,14 @@ import type { Logger } from '@tradewind/chassis/logger.ts';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { logUncaught } from '@tradewind/chassis/system/log-uncaught.ts';
 import { systemLogger } from '@tradewind/chassis/system/logger.ts';
+import { collectProcessMetrics } from '@tradewind/chassis/system/process-metrics.ts';
 import { identificationOf } from '@tradewind/core/identify/identify.ts';
 import type { ReplaceProcess } from '@tradewind/core/parts/runtime/shared-process.ts';
 import type { System } from '@tradewind/core/systems/system.ts';
 import { databaseWaitOf, identityConfig } from '@tradewind/gateway/config.ts';
 import { frontOf, graceOf } from '@tradewind/gateway/express/front.ts';
 import { createTokenVerifier } from '@tradewind/gateway/tokens/system/open.ts';
-import { collectDefaultMetrics, Registry } from 'prom-client';
+import { Registry } from 'prom-client';
 import { z } from 'zod';
 import { throwFirstError } from '@tradewind/chassis/disposal.ts';
 import { assertPortAvailable } from '../os/ports.ts';
@@ -139,7 +140,7 @@ async function openAdminPort(
   metrics: Registry,
 ): Promise<ListeningServer | undefined> {
   if (config.ADMIN_PORT === undefined) return undefined;
-  collectDefaultMetrics({ register: metrics, eventLoopMonitoringPrecision: EVENT_LOOP_SAMPLE_MS });
+  collectProcessMetrics(metrics, EVENT_LOOP_SAMPLE_MS);
   const handler: Handler = async (request) => {
     if (request.method !== 'GET' || request.path !== '/metrics')
       return own.running?.admin(request) ?? { status: 503, headers: {}, body: '' };
