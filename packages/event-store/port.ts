@@ -155,6 +155,8 @@ export interface StreamWrite {
   expected: Version | 'any';
   /** The events to append; empty if the write only checks the version. */
   events: NewEvent[];
+  /** How many of the events no step and no request waits for. If a commit has no others, they may be published a moment later. */
+  unawaited?: number | undefined;
 }
 
 /** The effects that commit atomically with an append's events. */

@@ -181,6 +181,36 @@ test.each([
   expect(measured.requests).toBe(requests);
 });
 
+/** Writes a note every 20 ms, until the returned function is called. */
+function startTraffic(): () => Promise<void> {
+  const stopping = new AbortController();
+  const writing = (async () => {
+    for (let n = 0; !stopping.signal.aborted; n += 1) await Promise.all([write(`other-${n}`), bed.clock.sleep(20)]);
+  })();
+  return () => (stopping.abort(), writing);
+}
+
+test('under steady traffic a view rests, and a read that waits ends the rest in either process', async () => {
+  await start();
+  const stopTraffic = startTraffic();
+  const delays = { waiting: [] as number[], polling: [] as number[] };
+  for (const noteId of IDS) {
+    await bed.clock.sleep(2_070);
+    const plain = await write(`${noteId}-plain`);
+    await bed.clock.until(async () => (await send(`GET /notes/${noteId}-plain`)).status === 200);
+    delays.polling.push(bed.clock.now() - plain.at);
+    await bed.clock.sleep(60);
+    const { at, body } = await write(noteId);
+    const read = await send(`GET /notes/${noteId}?after=${body.after}`);
+    expect(read.status).toBe(200);
+    delays.waiting.push(read.at - at);
+  }
+  await stopTraffic();
+  expect(Math.max(...delays.polling)).toBeGreaterThan(100);
+  expect(Math.max(...delays.polling)).toBeLessThanOrEqual(260);
+  expect(Math.max(...delays.waiting)).toBeLessThanOrEqual(50);
+});
+
 test.each(Object.keys(ways))('%s ends by a slow poll if its hint is lost', async (way) => {
   isLost = (message) => message.startsWith('hint');
   await start();

@@ -1,6 +1,6 @@
 import type { Clock } from '@tradewind/chassis/clock.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
-import { createCommitHints } from '../commit-hints.ts';
+import { createCommitHints, isAwaited } from '../commit-hints.ts';
 import type { Outbox } from '../outbox.ts';
 import type { EventStore, LoadedStream, OutgoingTask, StreamRead, Version } from '../port.ts';
 import { storableJson } from '../storable.ts';
@@ -38,7 +38,8 @@ export function memoryEventStore(options: MemoryEventStoreOptions): EventStore &
       const versions = effects.joint
         ? await effects.joint.join(() => checkAppend(durable, own), commitJointly)
         : append(durable, own);
-      if (writes.some((write) => write.events.length > 0)) hints.wakeRelay('log');
+      if (isAwaited(writes)) hints.wakeRelay('log');
+      else if (writes.some((write) => write.events.length > 0)) hints.wakeRelayLater();
       if (effects.tasks?.length) hints.wakeRelay('tasks');
       if (effects.timers?.set?.length) hints.wakeTimers(Math.min(...effects.timers.set.map(({ dueAt }) => dueAt)));
       return versions;

@@ -25,6 +25,8 @@ interface Options {
   size: number;
   /** Called after a commit with new rows for a lane of the relay. */
   committed(lane: OutboxLane): void;
+  /** Called instead of that for events that nobody waits for. */
+  committedUnawaited(): void;
   /** Called instead of that for events, if the store holds its topic. */
   placed(records: PlacedRecord[], hasClaimed?: boolean): void;
   /** Called after a commit that has changed timers, with the earliest time that it has set. */
@@ -141,10 +143,11 @@ export class Appender implements JointStore {
   }
 
   #reportCommitted(group: PreparedAppend[], { results, records, hasClaimed }: Sent): void {
-    const { committed, placed, timed } = this.#options;
+    const { committed, committedUnawaited, placed, timed } = this.#options;
     const written = group.filter((_, at) => results[at]?.status === 'fulfilled');
     if (records.length > 0) placed(records, hasClaimed);
-    else if (written.some(({ writes }) => writes.some(({ events }) => events.length > 0))) committed('log');
+    else if (written.some(({ isAwaited }) => isAwaited)) committed('log');
+    else if (written.some(({ writes }) => writes.some(({ events }) => events.length > 0))) committedUnawaited();
     if (written.some(({ tasks, isQueued }) => tasks.length > 0 && !isQueued)) committed('tasks');
     if (written.some(({ timers }) => timers.length > 0))
       timed(Math.min(...written.map(({ firstDueAt }) => firstDueAt)));

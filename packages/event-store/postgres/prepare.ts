@@ -3,6 +3,7 @@ import type { NewEvent } from '@tradewind/messages/envelope.ts';
 import { shortenEnvelope } from '@tradewind/messages/stored-envelope.ts';
 import type { EncodedTask } from '@tradewind/tasks/postgres/claims.ts';
 import type { AppendEffects, LevelChange, StreamWrite, Timer } from '../port.ts';
+import { isAwaited } from '../commit-hints.ts';
 import { checkNames, rowOf, storableJson, storableMessageJson } from '../storable.ts';
 
 /** An append with its parts as JSON, ready for a group. */
@@ -13,6 +14,8 @@ export interface PreparedAppend {
   locked: string[];
   locks: number;
   writes: { stream: string; expected: number | null; events: PreparedEvent[] }[];
+  /** Whether somebody may be waiting for one of its events. */
+  isAwaited: boolean;
   /** Versions that the streams are known to have reached: see stream-heads.ts. */
   heads: Map<string, number>;
   inbox: string | undefined;
@@ -53,6 +56,7 @@ export function prepareAppend(writes: StreamWrite[], effects: AppendEffects, sho
     locked,
     locks: locked.length,
     heads: new Map(),
+    isAwaited: isAwaited(writes),
     writes: writes.map(({ stream, expected, events }) => ({
       stream,
       expected: expected === 'any' ? null : expected,

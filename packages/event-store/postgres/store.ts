@@ -128,17 +128,17 @@ function createStore(
   }: PostgresEventStoreOptions,
 ): EventStore & Outbox {
   const leadership = trackLeadership(postgresOutbox(database, topic));
-  const hints = createCommitHints({ name, clock, wakeup });
-  const committed = (lane: OutboxLane): void => {
-    hints.wakeRelay(lane);
+  const onRelayWoken = (lane: OutboxLane): void => {
     if (!leadership.leads(lane)) notices.relay.tell(outboxChannel(name, lane));
   };
+  const hints = createCommitHints({ name, clock, wakeup, onRelayWoken });
   const appender = new Appender({
     database,
     clock,
     width: connections,
     size: groupSize,
-    committed,
+    committed: hints.wakeRelay,
+    committedUnawaited: hints.wakeRelayLater,
     placed: (records, hasClaimed) => (hints.wakeService(), onPlaced?.(records, hasClaimed)),
     timed(firstDueAt) {
       if (firstDueAt <= clock.now()) timersFloor.lowerTo(firstDueAt);
@@ -167,7 +167,7 @@ function createStore(
       if (leadership.leads(lane)) notices.relay.noteScan(outboxChannel(name, lane), rows);
       return rows;
     },
-    ...postgresRemoval(database, () => committed('log')),
+    ...postgresRemoval(database, () => hints.wakeRelay('log')),
     ...postgresBacklogs(database),
     ...upkeep(database, responses),
     ping: () => health.check(database),

@@ -111,7 +111,7 @@ export class SagaChanges {
     const after = states.evolve(before, entries);
     const nudges = nudgesOf({ definition, commands, id, before: before.state, result });
     return {
-      write: { stream: before.stream, expected: before.version, events },
+      write: { stream: before.stream, expected: before.version, events, unawaited: countUnawaited(result, occasion) },
       ofSubject: concluded ? [concluded.write] : [],
       tasks: concluded ? [...asked, ...concluded.tasks] : asked,
       timers: this.#timersOf(result, nudges, before, occasion),
@@ -210,6 +210,11 @@ export class SagaChanges {
       'a compensation failed: look into it, then resume the saga',
     );
   }
+}
+
+/** Counts the events that only record a finished step. A caller may wait to read a request's write, or the saga's outcome. */
+function countUnawaited({ events, conclusion }: Transition, { origin }: Occasion): number {
+  return origin && !conclusion ? events.filter(({ type }) => type === 'SagaStepDone').length : 0;
 }
 
 /** Merges two changes into one. `next` was decided on the state that `first` leaves. */
