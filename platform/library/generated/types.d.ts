@@ -566,6 +566,8 @@ declare module 'tradewind/event-store/port.ts' {
     expected: Version | 'any';
     /** The events to append; empty if the write only checks the version. */
     events: NewEvent[];
+    /** How many of the events no step and no request waits for. If a commit has no others, they may be published a moment later. */
+    unawaited?: number | undefined;
   }
   /** The effects that commit atomically with an append's events. */
   export interface AppendEffects {
@@ -11841,6 +11843,8 @@ declare module 'tradewind/log/port.ts' {
      * this time at most.
      */
     gatherMs?: number;
+    /** If this is given and nobody waits, batches under steady traffic are a quarter of a second apart. */
+    waiters?: Waiters | undefined;
     /**
      * Whether a record is worth a fetch. Where [stores hold their topics](postgres/holding.ts), the others come with the next
      * such record, with a fetch of another group in the process, or with the next poll. Default: each record is.
@@ -11859,6 +11863,13 @@ declare module 'tradewind/log/port.ts' {
     skip?: (topic: string, partition: number, next: number) => Promise<void>;
     /** On Kafka: members share partitions only with those of their own installation. Each needs `loadPosition`. */
     installation?: Installation | undefined;
+  }
+  /** Those who wait for the effects of a consumer, such as the reads of a view that wait for a write. */
+  export interface Waiters {
+    /** Whether somebody may be waiting now. */
+    exist(): boolean;
+    /** Calls `task` when somebody has begun to wait. The returned function unsubscribes. */
+    listen(task: () => void): () => void;
   }
   /** The members of a group that store their effects in one place. */
   export interface Installation {
@@ -12076,6 +12087,8 @@ declare module 'tradewind/tasks/port.ts' {
       prefetch: number;
     }, handle: (delivery: Delivery) => Promise<DeliveryOutcome>): Promise<Consumer>;
     depths(): Promise<QueueDepth[]>;
+    /** Counts the dead letters of queues that this client has declared. On RabbitMQ, that is far cheaper than `depths`. */
+    countDeadLetters(queues: readonly string[]): Promise<Map<string, number>>;
     /**
      * Reads up to `limit` of a queue's dead letters, oldest first. Only a few are in memory at a time, beside those that `sift` keeps.
      * @throws CodedError `queue-unknown`
