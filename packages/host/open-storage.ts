@@ -139,7 +139,7 @@ async function openAdapters(
     store: opened,
     continuity: opened?.continuity,
     pendingWork,
-    replicas: opened ? opened.replicas : lot && (await openReplicas(options, resources)),
+    replicas: await openReplicas({ store: opened, lot }, options, resources),
     restorable: true,
     placeLog: placing,
     lot,
@@ -150,12 +150,14 @@ async function openAdapters(
   };
 }
 
-/** Opens the way to the other replicas for a service that only reads the log. An event store has that way already. */
+/** Returns the way to the other replicas. An event store has one, and a service that only reads the log opens one of its own. */
 async function openReplicas(
+  { store, lot }: { store: Pick<Storage, 'replicas'> | undefined; lot: Storage['lot'] },
   { url, embedded, isTool, isRehearsal }: StorageOptions,
   resources: ServiceResources,
-): Promise<Broadcast | undefined> {
-  if (embedded || isTool || isRehearsal) return undefined;
+): Promise<Storage['replicas']> {
+  if (store) return store.replicas;
+  if (!lot || embedded || isTool || isRehearsal) return undefined;
   const { runtime, wakeup } = resources;
   const options = { channel: 'tradewind_hints', clock: runtime.clock, onWakeup: (name: string) => wakeup.wake(name) };
   return resources.openDatabase(url('DATABASE_URL'), (own) => openBroadcast({ url: own, ...options }));

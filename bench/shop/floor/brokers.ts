@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
-import type { Writable } from 'node:stream';
 import { systemClock as clock } from '@tradewind/chassis/system/clock.ts';
 import { systemRandom as random } from '@tradewind/chassis/system/random.ts';
 import { openKafkaLog } from '@tradewind/log/kafka/log.ts';
 import { AckBatcher } from '@tradewind/tasks/rabbitmq/ack-batcher.ts';
 import { coalesceWrites } from '@tradewind/tasks/rabbitmq/coalesce-writes.ts';
+import { socketOf } from '@tradewind/tasks/rabbitmq/connection.ts';
 import amqp from 'amqplib';
 import type { Role } from '../peers/processes.ts';
 import type { FloorMessage } from './messages.ts';
@@ -24,7 +24,7 @@ export async function openBrokers(role: Role, { kafka, rabbitmq }: FloorSettings
     log.ensureTopics(roles.map((each) => ({ name: nameOf(each), partitions: 4 })));
   await ensureTopics([role]);
   const connection = await amqp.connect(rabbitmq.url, { ca, noDelay: true });
-  coalesceWrites((connection.connection as unknown as { stream: Writable }).stream);
+  coalesceWrites(socketOf(connection));
   const channel = await connection.createConfirmChannel();
   await channel.assertQueue(nameOf(role), { arguments: { 'x-queue-type': 'quorum' } });
   return {

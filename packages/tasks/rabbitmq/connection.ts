@@ -228,7 +228,7 @@ function closeWithoutWaiting(channel: Channel): void {
 }
 
 /** Returns a connection's socket, which the driver does not expose publicly. */
-function socketOf({ connection }: ChannelModel): Socket {
+export function socketOf({ connection }: ChannelModel): Socket {
   const { stream } = connection as { stream?: unknown };
   if (!(stream instanceof Socket)) throw new Error('amqplib has no socket at connection.stream any more');
   return stream;

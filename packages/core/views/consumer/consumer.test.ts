@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
 import { seededRandom } from '@tradewind/chassis/random/seeded.ts';
+import { localWakeup } from '@tradewind/chassis/wakeup.ts';
 import { memoryParkingLot } from '@tradewind/log/parking/memory/lot.ts';
 import { Parking } from '@tradewind/log/parking/parking.ts';
 import { pino } from 'pino';
@@ -9,6 +10,7 @@ import { codeOf } from '../code.ts';
 import { VirtualClock } from '../../../../test/harness/virtual-clock.ts';
 import { billing, takings } from '../conformance/hotel.ts';
 import { ViewTestBed } from '../conformance/test-bed.ts';
+import { Arrivals } from '../reading/arrivals.ts';
 import { Catalogues } from '../rebuild/catalogues.ts';
 import { memoryViewStore } from '../store/memory/store.ts';
 import type { CommitResult } from '../store/port.ts';
@@ -43,6 +45,7 @@ async function setUp(charges: number[], streams = ['a']) {
       catalogues,
       log: bed.log,
       staleness: new Staleness(clock, () => undefined),
+      arrivals: new Arrivals({ service: 'desk', name: view.name }, clock, localWakeup()),
       ...own,
     });
     return (from: number, to: number) => live.handle(records.slice(from, to));

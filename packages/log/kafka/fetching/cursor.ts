@@ -1,6 +1,5 @@
 import type { TopicPartition } from '../../group/store.ts';
 import type { LogRecord } from '../../port.ts';
-import type { Lane } from './lane.ts';
 
 /** One group's interest in the next records of a partition. */
 export interface PartitionReader extends TopicPartition {
@@ -26,7 +25,14 @@ export interface Cursor extends TopicPartition {
   next: number;
   readonly readers: Set<PartitionReader>;
   /** The lane that fetches for this cursor. The response of any other lane is ignored for it. */
-  lane?: Lane | undefined;
+  lane?: CursorHolder | undefined;
   /** Whether a failure was logged since the last success. */
   isFailing?: boolean;
+}
+
+/** What a cursor needs of its lane. */
+export interface CursorHolder {
+  /** Lets the next request begin at the cursor's present offset. */
+  follow(cursor: Cursor): void;
+  remove(cursor: Cursor): void;
 }

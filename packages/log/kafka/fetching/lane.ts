@@ -1,10 +1,10 @@
-import type { Cursor } from './cursor.ts';
+import type { Cursor, CursorHolder } from './cursor.ts';
 import { FetchSession } from './fetch-session.ts';
 
 const PARTITION_BYTES = 1_000_000;
 
 /** One connection to a broker that fetches again and again, for at most one cursor of each partition. */
-export class Lane {
+export class Lane implements CursorHolder {
   readonly number: number;
   readonly session = new FetchSession();
   readonly #cursors = new Map<string, Cursor>();
@@ -34,7 +34,6 @@ export class Lane {
     this.follow(cursor);
   }
 
-  /** Lets the next request begin at a cursor's present offset. */
   follow({ topic, partition, next }: Cursor): void {
     this.session.want({ topic, partition, from: next, maxBytes: PARTITION_BYTES });
   }

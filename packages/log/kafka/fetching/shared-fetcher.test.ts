@@ -168,25 +168,40 @@ test('a resting group does not rest while the broker has more than a response ho
 });
 
 const PARTITIONS = 3;
+type World = ReturnType<typeof openProcess> & { groups: ReturnType<ReturnType<typeof openProcess>['startGroup']>[] };
+
+/** Draws a step from its data. A failure shows the step's name and data. */
+function stepOf<Data>(name: string, data: fc.Arbitrary<Data>, play: (world: World, data: Data) => unknown, weight = 1) {
+  return { weight, arbitrary: data.map((drawn) => ({ name, drawn, play: (world: World) => play(world, drawn) })) };
+}
+
 const partition = fc.nat(PARTITIONS - 1);
+const group = fc.record({
+  batch: fc.constantFrom(1, 5, 50),
+  workMs: fc.constantFrom(0, 3, 100),
+  mayRest: fc.boolean(),
+});
+const nothing = fc.constant(null);
 const step = fc.oneof(
-  {
-    weight: 6,
-    arbitrary: fc.record({ type: fc.constant('append'), partition, count: fc.integer({ min: 1, max: 30 }) }),
-  },
-  { weight: 6, arbitrary: fc.record({ type: fc.constant('pause'), ms: fc.constantFrom(0, 1, 2, 40, 200, 3_000) }) },
-  {
-    weight: 3,
-    arbitrary: fc.record({
-      type: fc.constant('start'),
-      batch: fc.constantFrom(1, 5, 50),
-      workMs: fc.constantFrom(0, 3, 100),
-      mayRest: fc.boolean(),
-    }),
-  },
-  fc.record({ type: fc.constant('stop'), group: fc.nat() }),
-  fc.record({ type: fc.constant('move'), partition }),
-  fc.record({ type: fc.constantFrom('evict', 'disconnect', 'sessions') }),
+  stepOf(
+    'append',
+    fc.tuple(partition, fc.integer({ min: 1, max: 30 })),
+    ({ brokers }, to) => brokers.append(...to),
+    12,
+  ),
+  stepOf('pause', fc.constantFrom(0, 1, 2, 40, 200, 3_000), ({ clock }, ms) => clock.sleep(ms), 12),
+  stepOf(
+    'start a group',
+    group,
+    ({ groups, startGroup, clock, waiters }, { batch, workMs, mayRest }) =>
+      groups.push(startGroup({ batch, work: () => clock.sleep(workMs), waiters: mayRest ? waiters : undefined })),
+    6,
+  ),
+  stepOf('stop a group', fc.nat(5), ({ groups }, at) => groups.splice(at, 1)[0]?.stop(), 3),
+  stepOf('move a leader', partition, ({ brokers }, moved) => brokers.moveLeader(moved), 2),
+  stepOf('evict the sessions', nothing, ({ brokers }) => brokers.evictSessions()),
+  stepOf('disconnect', nothing, ({ brokers }) => brokers.disconnect()),
+  stepOf('grant sessions', fc.boolean(), ({ brokers }, grants) => (brokers.grantsSessions = grants)),
 );
 
 test('each group gets every record once and in order, whatever the others, the leaders and the sessions do', async () => {
@@ -194,18 +209,7 @@ test('each group gets every record once and in order, whatever the others, the l
     using process = openProcess(PARTITIONS);
     const { clock, brokers } = process;
     const groups = [process.startGroup()];
-    for (const each of steps) {
-      if (each.type === 'append') brokers.append(each.partition, each.count);
-      if (each.type === 'pause') await clock.sleep(each.ms);
-      if (each.type === 'stop') groups.splice(each.group % (groups.length || 1), 1)[0]?.stop();
-      if (each.type === 'move') brokers.moveLeader(each.partition);
-      if (each.type === 'evict') brokers.evictSessions();
-      if (each.type === 'disconnect') brokers.disconnect();
-      if (each.type === 'sessions') brokers.grantsSessions = !brokers.grantsSessions;
-      if (each.type !== 'start') continue;
-      const waiters = each.mayRest ? process.waiters : undefined;
-      groups.push(process.startGroup({ batch: each.batch, work: () => clock.sleep(each.workMs), waiters }));
-    }
+    for (const { play } of steps) await play({ ...process, groups });
     for (const { hasAll } of groups) await clock.until(hasAll);
     // Once all is quiet, a new record must come within moments, so no partition was left in a fetch that has ended.
     await clock.sleep(3_000);
