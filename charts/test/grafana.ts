@@ -81,7 +81,7 @@ export function planQueries(dashboard: DashboardModel, dataSourceInterval: strin
       const rateMs = 1_000 * Math.max(ofBrowser + scrape, 4 * scrape);
       return {
         name: `${dashboard.title}: ${title} (${legendFormat})`,
-        expression: expr.replaceAll('$__rate_interval', `${rateMs}ms`).replaceAll(/\$(namespace|called)/g, '.*'),
+        expression: expr.replaceAll('$__rate_interval', `${rateMs}ms`).replaceAll(/\$(namespace|service)/g, '.*'),
         rangeSeconds,
         stepSeconds: minStep === undefined ? ofBrowser : Math.max(fromWidth, scrape),
       };

@@ -86,7 +86,7 @@ export async function findTraces(origin: string, histogram: string): Promise<str
 /** Runs a query as `Prometheus.query` does, against any Prometheus. */
 async function askPrometheus(origin: string, expression: string, seconds: number | undefined): Promise<Series[]> {
   const now = Date.now() / 1_000;
-  const query = expression.replaceAll('$__rate_interval', `${RATE_S}s`).replaceAll(/\$(namespace|called)/g, '.*');
+  const query = expression.replaceAll('$__rate_interval', `${RATE_S}s`).replaceAll(/\$(namespace|service)/g, '.*');
   const range: Record<string, string> =
     seconds === undefined ? {} : { start: String(now - seconds), end: String(now), step: '1' };
   const answer = await fetch(`${origin}/api/v1/query${seconds === undefined ? '' : '_range'}`, {

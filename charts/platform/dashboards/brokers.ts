@@ -1,4 +1,4 @@
-import { dashboard, rate, select, shared, type Graph } from './panels.ts';
+import { dashboard, rate, rowsOfChosen, select, shared, type Graph } from './panels.ts';
 
 export const outbox: Graph[] = [
   {
@@ -28,7 +28,8 @@ export const brokers = dashboard({
   uid: 'tradewind-brokers',
   title: 'Tradewind / Brokers',
   about: 'Log, work queues and databases, as the services that use them see them.',
-  rows: {
+  services: select('service_active'),
+  rows: rowsOfChosen({
     Log: [
       {
         title: 'Consumer lag',
@@ -84,5 +85,5 @@ export const brokers = dashboard({
         queries: { '{{service}}': `sum by (service) (${select('server_connections_awaited', 'server="postgres"')})` },
       },
     ],
-  },
+  }),
 });

@@ -1,6 +1,6 @@
 import { processes } from './load-balancing.ts';
 import { outbox } from './brokers.ts';
-import { byProcess, called, dashboard, increase, select, type Graph } from './panels.ts';
+import { byProcess, dashboard, increase, ofCalled, ofChosen, select, type Graph } from './panels.ts';
 
 /** A pattern for the saga steps that wait for each service. */
 const steps = { customers: '.+-credit', inventory: '.+-stock', payments: '.+-payment' };
@@ -14,9 +14,10 @@ const failoverWith = (oldestWork: Graph) =>
     uid: 'tradewind-failover',
     title: 'Tradewind / Failover',
     about: 'Who is active, who takes over from whom, and what waits meanwhile.',
+    services: select('service_active'),
     rows: {
       'Who takes requests': processes,
-      'Who does what only one process may do': [
+      'Who does what only one process may do': ofChosen([
         {
           title: 'Leaders',
           about:
@@ -40,30 +41,30 @@ const failoverWith = (oldestWork: Graph) =>
             '{{group}} {{process}}': `sum by (group, process) (${byProcess(select('log_partitions_assigned'))})`,
           },
         },
-      ],
+      ]),
       'What callers notice': [
         {
           title: 'Ejections',
           about: 'Replicas that callers stopped sending to, since they failed or did not answer.',
           unit: 'short',
-          queries: { '{{service}}': `sum by (service) (${called(increase('balancer_ejections_total'))})` },
+          queries: { '{{service}}': `sum by (service) (${ofCalled(increase, 'balancer_ejections_total')})` },
         },
         {
           title: 'Breakers opened',
           about: 'Callers stopped sending to a whole service, because hardly any request succeeded.',
           unit: 'short',
-          queries: { '{{service}}': `sum by (service) (${called(increase('balancer_breaker_openings_total'))})` },
+          queries: { '{{service}}': `sum by (service) (${ofCalled(increase, 'balancer_breaker_openings_total')})` },
         },
         {
           title: 'Connections lost',
           about: 'Lost connections to databases and brokers. Each is replaced as soon as the server answers again.',
           unit: 'short',
           queries: {
-            '{{service}} {{server}}': `sum by (service, server) (${increase('server_connections_lost_total')})`,
+            '{{service}} {{server}}': `sum by (service, server) (${increase('server_connections_lost_total', 'service=~"$service"')})`,
           },
         },
       ],
-      'What waits': [oldestWork, ...outbox.slice(1)],
+      'What waits': [oldestWork, ...ofChosen(outbox.slice(1))],
     },
   });
 

@@ -14,7 +14,7 @@ function compare(legend: string, series: GivenSeries, expected: Record<string, n
   const query = found.expression
     .replaceAll('$__rate_interval', '4m')
     .replaceAll('$namespace', 'shop')
-    .replaceAll('$called', called);
+    .replaceAll('$service', called);
   const exp_samples = Object.entries(expected).map(([labels, value]) => ({ labels: `{${labels}}`, value }));
   const input_series = Object.entries(series).map(([name, values]) => ({ series: name, values }));
   const promql_expr_test = [{ expr: `sum by (${shown.join()}) (${query})`, eval_time: '4m', exp_samples }];

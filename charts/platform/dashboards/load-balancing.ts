@@ -1,4 +1,4 @@
-import { byProcess, byReplica, dashboard, increase, ofCalled, rate, select, type Graph } from './panels.ts';
+import { byProcess, byReplica, called, dashboard, increase, ofCalled, rate, select, type Graph } from './panels.ts';
 
 const byEndpoint = 'by (service, endpoint)';
 const requests = ofCalled(rate, 'balancer_requests_total');
@@ -18,7 +18,7 @@ export const processes: Graph[] = [
     title: 'Processes that take requests',
     about: 'Ready processes, by service. A process that hangs or is gone is not counted.',
     unit: 'short',
-    queries: { '{{service}}': `sum by (service) (${select('service_active')})` },
+    queries: { '{{service}}': `sum by (service) (${select('service_active', 'service=~"$service"')})` },
   },
 ];
 
@@ -27,7 +27,7 @@ export const loadBalancing = dashboard({
   title: 'Tradewind / Load balancing',
   about:
     'How gateway and services spread their requests over the replicas of other services and of programs, as the callers see it.',
-  choosesCalled: true,
+  services: called(select('balancer_calls_in_flight')),
   rows: {
     Replicas: [
       {

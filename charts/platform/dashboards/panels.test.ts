@@ -28,3 +28,19 @@ test.each(names)('an import of %s asks for a Prometheus, and every panel then re
   expect(new Set(JSON.stringify(imported.panels).match(/"uid":"[^"]*"/g))).toEqual(new Set(['"uid":"$datasource"']));
   expect(imported.panels).toEqual(inChart(name).panels);
 });
+
+test.each(['requests', 'sagas', 'views', 'load-balancing', 'failover', 'brokers', 'scaling'])(
+  '%s has a variable for the service, which its panels use',
+  (name) => {
+    const { templating, panels } = inChart(name);
+    expect(templating.list.map((each) => each.name)).toContain('service');
+    const narrowed = panels.filter(({ targets = [] }) => targets.some(({ expr }) => expr.includes('=~"$service"')));
+    expect(narrowed.length).toBeGreaterThanOrEqual(2);
+  },
+);
+
+test.each(names)('%s uses no variable that it lacks', (name) => {
+  const { templating, panels } = inChart(name);
+  const used = JSON.stringify(panels).match(/(?<=\$)[a-z][a-z_]+/g) ?? [];
+  expect(new Set(used).difference(new Set(templating.list.map((each) => each.name)))).toEqual(new Set());
+});

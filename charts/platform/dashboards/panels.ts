@@ -30,6 +30,8 @@ const datasource = { type: 'prometheus', uid: '$datasource' };
  */
 const scrapeInterval = { name: 'scrape_interval', default: '15s' };
 
+const IN_NAMESPACE = 'namespace=~"$namespace"';
+
 /** The soft maximum of the axis for each Grafana unit. Without it, Grafana draws a line at 0 on an axis up to 100. */
 const softMax = { reqps: 1, ops: 1, short: 1, s: 0.01, percentunit: 0.01 };
 
@@ -46,8 +48,8 @@ export interface Board {
   uid: string;
   title: string;
   about: string;
-  /** Whether the variable `called` chooses among the services that others call. */
-  choosesCalled?: boolean;
+  /** The series whose label `service` gives the choices of the variable `service`. Without them, the dashboard has no such variable. */
+  services?: string;
   /** Graphs by the title of their row. */
   rows: Record<string, Graph[]>;
 }
@@ -57,7 +59,25 @@ export interface Board {
  * matches too.
  */
 export function select(metric: string, ...labels: string[]): string {
-  return `${metric}{${['namespace=~"$namespace"', ...labels].join(', ')}}`;
+  return `${metric}{${[IN_NAMESPACE, ...labels].join(', ')}}`;
+}
+
+/**
+ * Limits graphs to the services that the variable `service` names.
+ * @param label has the service's name in all their series
+ */
+export function ofChosen(graphs: Graph[], label = 'service'): Graph[] {
+  const limit = (expression: string) =>
+    expression.replaceAll(IN_NAMESPACE, () => `${IN_NAMESPACE}, ${label}=~"$service"`);
+  return graphs.map((graph) => ({
+    ...graph,
+    queries: Object.fromEntries(Object.entries(graph.queries).map(([legend, each]) => [legend, limit(each)])),
+  }));
+}
+
+/** Like `ofChosen`, for all rows of a dashboard. */
+export function rowsOfChosen(rows: Board['rows'], label?: string): Board['rows'] {
+  return Object.fromEntries(Object.entries(rows).map(([title, graphs]) => [title, ofChosen(graphs, label)]));
 }
 
 export function rate(metric: string, ...labels: string[]): string {
@@ -90,10 +110,10 @@ export function called(expression: string): string {
   return `label_replace(${expression}, "service", "$1", "exported_service", "(.+)")`;
 }
 
-/** Selects the series of the called services that the variable `called` names, and labels them as `called` does. */
+/** Selects the series of the called services that the variable `service` names, and labels them as `called` does. */
 export function ofCalled(build: typeof select, metric: string, ...labels: string[]): string {
-  const scraped = build(metric, 'exported_service=~"$called"', ...labels);
-  return called(`${scraped} or ${build(metric, 'exported_service=""', 'service=~"$called"', ...labels)}`);
+  const scraped = build(metric, 'exported_service=~"$service"', ...labels);
+  return called(`${scraped} or ${build(metric, 'exported_service=""', 'service=~"$service"', ...labels)}`);
 }
 
 /** Gives the series of each service and endpoint the label `replica`: the pod at that address, or else the address. */
@@ -112,7 +132,7 @@ export function byProcess(expression: string): string {
   return `label_replace(label_replace(${expression}, "process", "$1", "instance", "(.+)"), "process", "$1", "pod", "(.+)")`;
 }
 
-export function dashboard({ uid, title, about, choosesCalled, rows }: Board): Dashboard {
+export function dashboard({ uid, title, about, services, rows }: Board): Dashboard {
   const board = new DashboardBuilder(title)
     .uid(uid)
     .description(about)
@@ -141,7 +161,7 @@ export function dashboard({ uid, title, about, choosesCalled, rows }: Board): Da
         .defaultValue(scrapeInterval.default),
     )
     .annotation(operatorMarks());
-  if (choosesCalled) board.withVariable(calledVariable());
+  if (services) board.withVariable(serviceVariable(services));
   for (const [name, graphs] of Object.entries(rows)) {
     board.withRow(new RowBuilder(name));
     for (const graph of graphs) board.withPanel(panel(graph, 24 / graphs.length));
@@ -162,11 +182,11 @@ function operatorMarks(): AnnotationQueryBuilder {
     .textFormat('{{deployment}}');
 }
 
-function calledVariable(): QueryVariableBuilder {
-  return new QueryVariableBuilder('called')
+function serviceVariable(series: string): QueryVariableBuilder {
+  return new QueryVariableBuilder('service')
     .label('Service')
     .datasource(datasource)
-    .query(`query_result(group by (service) (${called(select('balancer_calls_in_flight'))}))`)
+    .query(`query_result(group by (service) (${series}))`)
     .regex('/service="([^"]+)"/')
     .refresh(VariableRefresh.OnTimeRangeChanged)
     .multi(true)

@@ -1,4 +1,4 @@
-import { dashboard, quantile, rate, type Graph } from './panels.ts';
+import { dashboard, ofChosen, quantile, rate, select, type Graph } from './panels.ts';
 
 const gateway = 'service="gateway"';
 const byRoute = `sum by (method, route) (${rate('http_requests_total', gateway)})`;
@@ -32,6 +32,7 @@ export const requests = dashboard({
   uid: 'tradewind-requests',
   title: 'Tradewind / Requests',
   about: 'What clients ask, and how soon they get which answer. A dot in a graph of durations leads to a trace.',
+  services: select('http_requests_total'),
   rows: {
     'All routes': [
       {
@@ -53,7 +54,7 @@ export const requests = dashboard({
       },
     ],
     'By route': gatewayRequests,
-    'By service': [
+    'By service': ofChosen([
       {
         title: 'Requests of each service',
         about: 'Requests a second, from the gateway and from other services.',
@@ -66,6 +67,6 @@ export const requests = dashboard({
         unit: 's',
         queries: { '{{service}}': quantile(0.95, ['service'], 'http_request_duration_seconds') },
       },
-    ],
+    ]),
   },
 });

@@ -1,4 +1,4 @@
-import { dashboard, quantile, rate, select, shared, type Graph } from './panels.ts';
+import { dashboard, quantile, rate, rowsOfChosen, select, shared, type Graph } from './panels.ts';
 
 export const waitingSagas: Graph[] = [
   {
@@ -30,7 +30,8 @@ export const sagas = dashboard({
   uid: 'tradewind-sagas',
   title: 'Tradewind / Sagas',
   about: 'How sagas end, where they spend their time, and which need an operator.',
-  rows: {
+  services: select('sagas_in_progress'),
+  rows: rowsOfChosen({
     Outcomes: [
       {
         title: 'Started',
@@ -105,5 +106,5 @@ export const sagas = dashboard({
         },
       },
     ],
-  },
+  }),
 });

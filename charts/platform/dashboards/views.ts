@@ -1,4 +1,4 @@
-import { dashboard, rate, select, shared, type Graph } from './panels.ts';
+import { dashboard, rate, rowsOfChosen, select, shared, type Graph } from './panels.ts';
 
 export const parkedRecords: Graph = {
   title: 'Parked records',
@@ -18,7 +18,8 @@ export const views = dashboard({
   uid: 'tradewind-views',
   title: 'Tradewind / Views and projections',
   about: 'How far each view and projection is behind the log, and what that costs its readers.',
-  rows: {
+  services: select('view_built'),
+  rows: rowsOfChosen({
     Freshness: [
       {
         title: 'Behind the log',
@@ -63,5 +64,5 @@ export const views = dashboard({
         queries: byView('max', 'view_rebuild_progress'),
       },
     ],
-  },
+  }),
 });

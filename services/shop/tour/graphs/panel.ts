@@ -43,7 +43,7 @@ export async function readPanel(cluster: Cluster, dashboard: string, title: stri
     expression
       .replaceAll('$__rate_interval', `${SCRAPES_OF_A_RATE * scrapeSeconds}s`)
       .replaceAll('$namespace', cluster.namespace)
-      .replaceAll('$called', '.*');
+      .replaceAll('$service', '.*');
   return {
     path: `/d/${uid}?viewPanel=${id}&from=now-5m&to=now&refresh=5s`,
     title,
