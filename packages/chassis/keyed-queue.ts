@@ -34,7 +34,8 @@ export class KeyedQueue {
 
   /** Resolves when the currently queued tasks of these keys have ended. */
   settled(keys: readonly string[]): Promise<void> {
-    const turns = this.#tails.size > 0 ? keys.flatMap((key) => this.#tails.get(key) ?? []) : [];
+    const turns = keys.map((key) => this.#tails.get(key)).filter((turn) => turn !== undefined);
+    if (turns.length === 0) return NOBODY_AHEAD;
     const ends = turns.map((turn) => (turn.ended ??= Promise.withResolvers()).promise);
     return ends.length > 1 ? Promise.all(ends).then(() => undefined) : (ends[0] ?? NOBODY_AHEAD);
   }

@@ -125,7 +125,7 @@ export class Aggregates<State, Event> {
    * Callers who come while a stream is being folded wait for that, and then ask only for what is newer.
    */
   async load(streams: string[], fresh = false): Promise<VersionedState<State>[]> {
-    const awaited = streams.flatMap((stream) => this.#loading.get(stream) ?? []);
+    const awaited = streams.map((stream) => this.#loading.get(stream)).filter((each) => each !== undefined);
     if (awaited.length > 0) await Promise.all(awaited);
     const cold = streams.filter((stream) => !this.#cache.has(stream) && !this.#loading.has(stream));
     const loading = this.#load(streams, fresh || awaited.length > 0);

@@ -6,10 +6,12 @@ export interface PlacedRecord extends Position, Message {
   at: number;
   /** The length of the message as it is stored. */
   size: number;
+  /**
+   * Set if the record has overtaken open commits: the first offset that those have reserved. The log shows the record once they
+   * have ended. If one of them fails, the record gets a lower offset, which is not below this one.
+   */
+  gap?: number | undefined;
 }
-
-/** The offset of a `PlacedRecord` that has overtaken an open commit. The log shows the record once that commit has ended. */
-export const UNCERTAIN_OFFSET = -1;
 
 /** A string shorter than this cannot exceed the limit in UTF-8, so most messages need no byte count. */
 const MAX_UNCOUNTED_LENGTH = Math.floor(MAX_MESSAGE_BYTES / 3);

@@ -112,10 +112,19 @@ export function wireType(definition: MessageDefinition): string {
   return `${definition.type}.v${definition.version}`;
 }
 
+/** Each reader asks for the type of each message several times, and a system has few types. */
+const parsedTypes = new Map<string, Readonly<{ type: string; version: number }>>();
+const MAX_PARSED = { types: 2_000, length: 256 };
+
 /** Splits `tradewind.rooms.held.v2` into its type and its version. */
-export function parseWireType(wire: string): { type: string; version: number } {
+export function parseWireType(wire: string): Readonly<{ type: string; version: number }> {
+  const known = parsedTypes.get(wire);
+  if (known) return known;
   const at = wire.lastIndexOf('.v');
-  return { type: wire.slice(0, at), version: Number(wire.slice(at + 2)) };
+  const parsed = { type: wire.slice(0, at), version: Number(wire.slice(at + 2)) };
+  if (parsedTypes.size >= MAX_PARSED.types) parsedTypes.clear();
+  if (wire.length <= MAX_PARSED.length) parsedTypes.set(wire, parsed);
+  return parsed;
 }
 
 /** Matches the errors of a `Decoder` that lacks a message's type or version, as `CODE: MESSAGE`. */
@@ -135,14 +144,19 @@ export function writtenVersion({ version, writeOld }: MessageDefinition): number
   return writeOld ? version - 1 : version;
 }
 
+/** All messages of a type share one text, which V8 then flattens and hashes only once. */
+const writtenTypes = new WeakMap<MessageDefinition, string>();
+const toWrittenType = (definition: MessageDefinition) => `${definition.type}.v${writtenVersion(definition)}`;
+
 /**
  * Returns current data in the form in which it is stored or sent.
  * @throws CodedError `message-invalid` if the version that is still written cannot carry it
  */
 export function toWritten(definition: MessageDefinition, data: unknown): WireMessage {
-  const { type, version, versions, upcasters, writeOld } = definition;
-  const written = `${type}.v${writtenVersion(definition)}`;
-  const [schema, upcast] = [versions.at(-2), upcasters.at(-1)];
+  const { version, versions, upcasters, writeOld } = definition;
+  const written = writtenTypes.getOrInsertComputed(definition, toWrittenType);
+  const schema = versions.at(-2);
+  const upcast = upcasters.at(-1);
   if (!writeOld || !schema || !upcast) return { type: written, data };
   const parsed = safeParseOnce(schema, writeOld(asJson(data) as never), () => [schema]);
   const old = asJson(dataOf(parsed, `the result of writeOld, as ${written}`));

@@ -30,11 +30,11 @@ function copyPlain(value: unknown, depth: number): unknown {
 }
 
 function copyItems(items: unknown[], depth: number): unknown {
-  const copy: unknown[] = [];
-  for (const item of items) {
-    const inner = copyPlain(item, depth);
+  const copy = new Array<unknown>(items.length);
+  for (let at = 0; at < items.length; at += 1) {
+    const inner = copyPlain(items[at], depth);
     if (inner === NOT_PLAIN) return NOT_PLAIN;
-    copy.push(inner);
+    copy[at] = inner;
   }
   return copy;
 }
@@ -42,7 +42,8 @@ function copyItems(items: unknown[], depth: number): unknown {
 function copyFields(fields: Record<string, unknown>, depth: number): unknown {
   if (Object.getPrototypeOf(fields) !== Object.prototype) return NOT_PLAIN;
   const copy: Record<string, unknown> = {};
-  for (const name of Object.keys(fields)) {
+  for (const name in fields) {
+    if (!Object.hasOwn(fields, name)) continue;
     const field = fields[name];
     if (field === undefined) continue;
     const inner = copyPlain(field, depth);

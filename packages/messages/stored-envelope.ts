@@ -25,10 +25,26 @@ const SOURCE_PREFIX = sourceOf('');
 const UUID = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/;
 const TRACEPARENT = /^00-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]{2}$/;
 
-/** Both ids and traces have a number of bytes whose base64 ends in two pads. */
-const toBase64 = (dashedHex: string) =>
-  Buffer.from(dashedHex.replaceAll('-', ''), 'hex').toString('base64').slice(0, -2);
-const toHex = (word: string) => Buffer.from(word, 'base64').toString('hex');
+/** Has room for the bytes of an id or a trace. Each event packs three of those, and a buffer for each would cost more than the packing. */
+const scratch = Buffer.alloc(25);
+const DASH = 0x2d;
+
+/** Encodes the hexadecimal digits of a text, which are in lower case. Both ids and traces have two pads, which are left out. */
+function toBase64(dashedHex: string, from = 0): string {
+  let length = 0;
+  for (let at = from; at < dashedHex.length; at += 2) {
+    if (dashedHex.charCodeAt(at) === DASH) at += 1;
+    scratch[length++] = 16 * digitAt(dashedHex, at) + digitAt(dashedHex, at + 1);
+  }
+  return scratch.toString('base64', 0, length).slice(0, -2);
+}
+
+function digitAt(hex: string, at: number): number {
+  const code = hex.charCodeAt(at);
+  return code <= 0x39 ? code - 0x30 : code - 0x61 + 10;
+}
+
+const toHex = (word: string) => scratch.toString('hex', 0, scratch.write(word, 'base64'));
 const toHexSql = (word: string) => `encode(decode(${word} || '==', 'base64'), 'hex')`;
 
 const plain: Packing = {
@@ -47,7 +63,7 @@ const uuid: Packing = {
 };
 
 const trace: Packing = {
-  pack: (value) => (TRACEPARENT.test(value) ? toBase64(value.slice(3)) : undefined),
+  pack: (value) => (TRACEPARENT.test(value) ? toBase64(value, '00-'.length) : undefined),
   unpack(word) {
     const hex = toHex(word);
     return ['00', hex.slice(0, 32), hex.slice(32, 48), hex.slice(48)].join('-');
@@ -84,21 +100,24 @@ const WORDS = [
 type PackedAttribute = (typeof WORDS)[number][0];
 
 const PLACES = new Map<string, number>(WORDS.map(([name], place) => [name, place]));
+const NO_WORDS = WORDS.map(() => '');
 
 /** Returns the short form of an event, which shares its `data`. An event that the short form cannot tell stays whole. */
 export function shortenEnvelope(event: NewEvent): StoredEnvelope {
   if (!hasShortForm(event)) return event;
-  const short: Partial<Record<keyof NewEvent, unknown>> = {};
-  const words = WORDS.map(() => '');
+  const short: Partial<Record<keyof NewEvent | '_', unknown>> = {};
+  const words = NO_WORDS.slice();
   for (const name of Object.keys(event) as (keyof NewEvent)[]) {
     if (name === 'specversion' || name === 'datacontenttype') continue;
-    const [value, place = WORDS.length] = [event[name], PLACES.get(name)];
+    const value = event[name];
+    const place = PLACES.get(name) ?? WORDS.length;
     const word = typeof value === 'string' ? WORDS[place]?.[1].pack(value, event) : undefined;
     if (word === undefined) short[name] = value;
     else words[place] = word;
   }
-  while (words.at(-1) === '') words.pop();
-  return Object.assign(short, { _: words.join(' ') }) as StoredEnvelope;
+  words.length = words.findLastIndex(Boolean) + 1;
+  short._ = words.join(' ');
+  return short as StoredEnvelope;
 }
 
 function hasShortForm(event: NewEvent): boolean {
@@ -132,10 +151,10 @@ function unpack(stored: StoredEnvelope, packed: string): Envelope {
     streamversion: undefined,
   };
   const words = packed.split(' ');
-  for (const [place, [name, packing]] of WORDS.entries()) {
-    const word = words[place];
-    if (word) event[name] = packing.unpack(word, stored);
-  }
+  words.forEach((word, place) => {
+    const known = WORDS[place];
+    if (word && known) event[known[0]] = known[1].unpack(word, stored);
+  });
   for (const name of Object.keys(stored) as (keyof StoredEnvelope)[]) if (name !== '_') event[name] = stored[name];
   return event as Envelope;
 }

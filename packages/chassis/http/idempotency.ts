@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { identityOf } from './caller.ts';
 import { Problem } from './problem.ts';
 import type { RawRequest } from './raw.ts';
@@ -34,7 +34,7 @@ export function readIdempotencyKey(route: Route, caller: Caller, raw: RawRequest
       'Send one Idempotency-Key of 1 to 128 visible ASCII characters, bare or in double quotes.',
     );
   const content = `${raw.method} ${raw.path}\n${canonicalJson(body)}`;
-  const fingerprint = createHash('sha256').update(content).digest('base64url');
+  const fingerprint = hash('sha256', content, 'base64url');
   return {
     scope: `${identityOf(caller) ?? 'anonymous'} ${route.keyScope ?? route.operationId}`,
     key,

@@ -11,13 +11,14 @@ export const systemClock: Clock = {
   sleep: (ms, signal) => sleepBy(systemClock.after, ms, signal),
 
   after(ms, task) {
-    let timer: NodeJS.Timeout;
-    const arm = (left: number): void => {
-      // After the machine slept, the time left may be negative, which Node warns about.
-      const step = Math.max(0, Math.min(left, MAX_TIMER_MS));
-      timer = setTimeout(() => (left > step ? arm(left - step) : task()), step);
-    };
-    arm(ms);
+    if (ms > MAX_TIMER_MS) return afterLong(ms, task);
+    // After the machine slept, the time left may be negative, which Node warns about.
+    const timer = setTimeout(task, Math.max(0, ms));
     return () => clearTimeout(timer);
   },
 };
+
+function afterLong(ms: number, task: () => void): () => void {
+  let cancel = systemClock.after(MAX_TIMER_MS, () => (cancel = systemClock.after(ms - MAX_TIMER_MS, task)));
+  return () => cancel();
+}

@@ -12,6 +12,7 @@ import { copyJson } from '@tradewind/messages/copy-json.ts';
 import type { Lineage, NewEvent } from '@tradewind/messages/envelope.ts';
 import { messageErrors } from '@tradewind/messages/errors.ts';
 import { sourceOf } from '@tradewind/messages/names.ts';
+import { toTimeText } from '@tradewind/messages/time-text.ts';
 
 /** The result of a user's decision function: one event, several, or none. */
 export type Decided<Event> = Event | readonly Event[] | undefined;
@@ -34,7 +35,9 @@ export function checkEvents(
   decided: Decided<Named>,
   sources: readonly KnownMessage[] = [],
 ): Named[] {
-  return [decided ?? []].flat().map((event) => {
+  if (decided === undefined || decided === null) return [];
+  const events = (Array.isArray(decided) ? decided : [decided]) as Named[];
+  return events.map((event) => {
     const known = eventTypeOf(contract, event);
     return { type: known.type, data: checkMadeData(known, event.data, sources) };
   });
@@ -85,7 +88,7 @@ export class EventWriter {
     this.#contract = contract;
     this.#runtime = runtime;
     this.#stamp = { ...lineage, source: sourceOf(contract.service), partitionkey };
-    this.#time = new Date(runtime.clock.now()).toISOString();
+    this.#time = toTimeText(runtime.clock.now());
   }
 
   /** Wraps events of the service's own contract in envelopes. */

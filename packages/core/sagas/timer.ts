@@ -3,6 +3,7 @@ import type { EventStore, Timer, TimerPaths } from '@tradewind/event-store/port.
 import { lengthOfTimers } from '@tradewind/event-store/timer-length.ts';
 import { parseWireType } from '@tradewind/messages/codec.ts';
 import type { SagaDefinition, StepDefinition } from './definition.ts';
+import type { Plan } from './domain/events.ts';
 import { neededSteps } from './domain/needed-steps.ts';
 import type { PendingStep, Underway } from './domain/state.ts';
 
@@ -118,9 +119,26 @@ export function isExpired({ dueAt, forMs = Infinity }: AwaitedStep, now: number,
   return dueAt === undefined || dueAt <= now || (isCommand && dueAt - now > forMs);
 }
 
+/** The needed steps of the sagas that go straight through a plan, by their status and the steps that they have done. */
+const neededInLine = new WeakMap<Plan, Map<string, string>>();
+
 /** Builds the value of `TimerData.needs` for a saga. */
 export function describeNeeds(name: string, saga: Underway): string {
-  return [name, parseWireType(saga.input.type).version, ...neededSteps(saga)].join(' ');
+  const { plan, status, done } = saga;
+  const list = () => ['', ...neededSteps(saga)].join(' ');
+  const steps =
+    plan.flow || status === 'compensating'
+      ? list()
+      : neededInLine
+          .getOrInsertComputed(plan, () => new Map())
+          .getOrInsertComputed(
+            `${status} ${done
+              .map(({ step }) => step)
+              .sort()
+              .join(' ')}`,
+            list,
+          );
+  return `${name} ${parseWireType(saga.input.type).version}${steps}`;
 }
 
 /** Returns when a step's command was first sent. Sending it again keeps that time. */

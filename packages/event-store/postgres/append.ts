@@ -67,8 +67,13 @@ export class Appender implements JointStore {
     });
   }
 
-  async append(writes: StreamWrite[], effects: AppendEffects): Promise<Version[]> {
-    const append = prepareAppend(writes, effects, this.database.isFenced());
+  append(writes: StreamWrite[], effects: AppendEffects): Promise<Version[]> {
+    let append: PreparedAppend;
+    try {
+      append = prepareAppend(writes, effects, this.database.isFenced());
+    } catch (error) {
+      return Promise.reject(error);
+    }
     if (effects.joint) return effects.joint.join({ store: this, append }, (parts) => Appender.#commitJointly(parts));
     if (effects.transaction) return this.#appendWithin(effects.transaction, append);
     return this.#groups.add(append);

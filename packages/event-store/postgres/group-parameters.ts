@@ -14,7 +14,7 @@ export function createGroupParameters(group: PreparedAppend[], now: number): unk
     // A null among the locks lets the group overlap others in a store that holds its topic.
     locks: numbers(envelopes.length <= MAX_OVERLAPPING_EVENTS ? ['null', ...locks] : locks),
     appends: group.length,
-    streams,
+    streams: texts(streams),
     expected: numbers(expected),
     owners: numbers(owners),
     messages: listWithOwners(group, ({ inbox }) => (inbox === undefined ? [] : [inbox])),
@@ -63,6 +63,10 @@ function toColumns(group: PreparedAppend[]) {
 /** Formats an array for PostgreSQL directly, since the driver would inspect and quote each element. */
 function numbers(list: (number | 'null')[]): string {
   return `{${list.join(',')}}`;
+}
+
+function texts(list: string[]): string {
+  return list.length > 0 ? `{"${list.map((text) => text.replaceAll(/["\\]/g, '\\$&')).join('","')}"}` : '{}';
 }
 
 /**

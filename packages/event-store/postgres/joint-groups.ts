@@ -63,7 +63,8 @@ export class JointGroups {
    * @throws CodedError `stream-conflict` if one of them was refused for any reason · `store-unchecked` · `store-unavailable`
    */
   add(appends: PreparedAppend[]): Promise<Version[][]> {
-    const keys = appends.flatMap((append, at) => append.keys.map((key) => `${at} ${key}`));
+    const keys: string[] = [];
+    appends.forEach((append, at) => append.keys.forEach((key) => keys.push(`${at} ${key}`)));
     return this.#groups.add({ keys, locks: appends.reduce((sum, { locks }) => sum + locks, 0), appends });
   }
 

@@ -2,7 +2,8 @@
  * Hashes names to advisory lock keys, sorted in the order to take them. A hash collision only causes needless waiting.
  */
 export function lockKeys(names: string[]): number[] {
-  return [...new Set(names.map(fnv1a))].sort((a, b) => a - b);
+  const sorted = names.map(fnv1a).sort((a, b) => a - b);
+  return sorted.filter((key, at) => at === 0 || key !== sorted[at - 1]);
 }
 
 /** Computes FNV-1a over UTF-16 code units, as a signed 32-bit integer. */

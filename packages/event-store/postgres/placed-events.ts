@@ -1,4 +1,4 @@
-import { UNCERTAIN_OFFSET, type PlacedRecord } from '@tradewind/log/message.ts';
+import type { PlacedRecord } from '@tradewind/log/message.ts';
 import type { Version } from '../port.ts';
 import type { PreparedAppend } from './prepare.ts';
 
@@ -19,21 +19,20 @@ export interface EventPlaces {
 export function toRecords(group: PreparedAppend[], heads: Version[], places: EventPlaces): PlacedRecord[] {
   const { at, partitions, offsets, gaps } = places;
   const records: PlacedRecord[] = [];
+  let write = 0;
   let next = 0;
-  for (const [write, { stream, events }] of group.flatMap(({ writes }) => writes).entries())
-    for (const [place, { event, json }] of events.entries()) {
-      const [partition, offset] = [partitions[next] ?? null, gaps[next] === null ? offsets[next] : UNCERTAIN_OFFSET];
-      next += 1;
-      if (partition === null) continue;
-      const envelope = Object.assign(event, { subject: stream, streamversion: (heads[write] ?? 0) + place + 1 });
-      records.push({
-        partition,
-        offset: offset ?? UNCERTAIN_OFFSET,
-        at,
-        key: event.partitionkey,
-        envelope,
-        size: json.length,
-      });
+  for (const { writes } of group)
+    for (const { stream, events } of writes) {
+      let streamversion = heads[write++] ?? 0;
+      for (const { event, json } of events) {
+        const partition = partitions[next];
+        const offset = offsets[next];
+        const gap = gaps[next++] ?? undefined;
+        streamversion += 1;
+        if (typeof partition !== 'number' || typeof offset !== 'number') continue;
+        const envelope = Object.assign(event, { subject: stream, streamversion });
+        records.push({ partition, offset, gap, at, key: event.partitionkey, envelope, size: json.length });
+      }
     }
   return records;
 }

@@ -44,15 +44,9 @@ export function prepareAppend(writes: StreamWrite[], effects: AppendEffects, sho
   checkNames(writes, effects);
   const { inbox, response, tasks = [], timers, levels = [] } = effects;
   const { set = [], clear = [] } = timers ?? {};
-  const once = listWrittenOnce(effects);
-  const locked = writes
-    .map(({ stream }) => stream)
-    .concat(
-      levels.map(({ name }) => name),
-      once,
-    );
+  const { keys, locked } = listNames(writes, effects);
   return {
-    keys: writes.map(({ stream }) => `stream ${stream}`).concat(once, listChanged(effects)),
+    keys,
     locked,
     locks: locked.length,
     heads: new Map(),
@@ -87,17 +81,23 @@ function prepareLevelChange(change: LevelChange): string {
   return storableJson(change.expected === 'any' ? { ...change, expected: undefined } : change, 'level');
 }
 
-/** Names the rows that a second append must not write. */
-function listWrittenOnce({ inbox, response }: AppendEffects): string[] {
-  const names = inbox ? [`inbox ${inbox.consumer}\0${inbox.messageId}`] : [];
-  if (response) names.push(`answer ${response.scope}\0${response.key}`);
-  return names;
-}
-
-/** Names the timers that an append changes, and the levels whose revision it checks. */
-function listChanged({ timers: { set = [], clear = [] } = {}, levels = [] }: AppendEffects): string[] {
-  const names = clear.map((id) => `timer ${id}`);
-  for (const { id } of set) names.push(`timer ${id}`);
-  for (const { name, expected } of levels) if (expected !== 'any') names.push(`level ${name}`);
-  return names;
+/** Names the rows that an append writes. A timer needs no lock, and a level is a key only if its revision is checked. */
+function listNames(writes: StreamWrite[], effects: AppendEffects): Pick<PreparedAppend, 'keys' | 'locked'> {
+  const { inbox, response, timers, levels = [] } = effects;
+  const keys: string[] = [];
+  const locked: string[] = [];
+  const add = (key: string, lock = key) => {
+    keys.push(key);
+    locked.push(lock);
+  };
+  for (const { stream } of writes) add(`stream ${stream}`, stream);
+  if (inbox) add(`inbox ${inbox.consumer}\0${inbox.messageId}`);
+  if (response) add(`answer ${response.scope}\0${response.key}`);
+  for (const { name, expected } of levels) {
+    if (expected === 'any') locked.push(name);
+    else add(`level ${name}`, name);
+  }
+  timers?.clear?.forEach((id) => keys.push(`timer ${id}`));
+  timers?.set?.forEach(({ id }) => keys.push(`timer ${id}`));
+  return { keys, locked };
 }

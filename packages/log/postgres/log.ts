@@ -9,7 +9,7 @@ import type { Random } from '@tradewind/chassis/random.ts';
 import type { Wakeup } from '@tradewind/chassis/wakeup.ts';
 import { groupChannel, GroupMember, wakeReaders, type GroupRuntime } from '../group/member.ts';
 import type { PartitionEnd } from '../group/store.ts';
-import { UNCERTAIN_OFFSET, type PlacedRecord } from '../message.ts';
+import type { PlacedRecord } from '../message.ts';
 import { spreadOver } from '../partition-count.ts';
 import type { Log } from '../port.ts';
 import { connectLogDatabase } from './database.ts';
@@ -170,14 +170,11 @@ function describeMembers(members: Map<GroupMember, string[]>) {
 
 /** A record that has overtaken an open commit is announced twice, since its readers may not find it the first time. */
 function createAnnouncer(recent: RecentRecords, hints: LogHints, clock: Clock): PostgresLog['announce'] {
-  const tell = (topic: string, records: PlacedRecord[], hasClaimed = false) => {
+  return (topic, records, hasClaimed) => {
     recent.add(topic, records);
     hints.announce(topic, records, hasClaimed);
     if (hasClaimed) clock.after(FOLLOWED_MS, () => hints.flush());
-  };
-  return (topic, records, hasClaimed) => {
-    tell(topic, records, hasClaimed);
-    const early = records.filter(({ offset }) => offset === UNCERTAIN_OFFSET);
-    if (early.length > 0) clock.after(OVERTAKEN_MS, () => tell(topic, early));
+    const early = records.filter(({ gap }) => gap !== undefined);
+    if (early.length > 0) clock.after(OVERTAKEN_MS, () => hints.announce(topic, early));
   };
 }

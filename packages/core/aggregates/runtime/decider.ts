@@ -111,7 +111,8 @@ export class AggregateDecider implements RunningAggregate {
   }
 
   async executeIn(draft: Draft, command: Named, lineage: Lineage): Promise<Execution | undefined> {
-    const turn = await draft.take<VersionedState<unknown>>(this.#queue, this.#turnOf(command, lineage));
+    const taking = draft.take<VersionedState<unknown>>(this.#queue, this.#turnOf(command, lineage));
+    const turn = taking instanceof Promise ? await taking : taking;
     if (!turn) return undefined;
     const execution = await this.decide(
       command,

@@ -49,7 +49,7 @@ export function createReceiver(parts: DispatchContext, decider: AggregateDecider
     async prepare(envelope: Envelope & UndoAttributes, draft) {
       // A compensation depends on its command's receipt, and no command overtakes those that wait in the queue.
       if (envelope.undoes !== undefined || (tasks.delayOf?.(type.queue) ?? Infinity) > 0) return undefined;
-      return actAs(principalOf(envelope), () => inTenant(envelope.tenant, () => answer(envelope, draft)));
+      return await actAs(principalOf(envelope), () => inTenant(envelope.tenant, () => answer(envelope, draft)));
     },
   };
 }

@@ -16,8 +16,12 @@ export function attributeRoute(route: Route): Route {
 export function attributeAppend(append: EventStore['append']): EventStore['append'] {
   return (writes, effects) =>
     append(
-      writes.map((write) => ({ ...write, events: write.events.map(stamp) })),
-      effects?.tasks?.length ? { ...effects, tasks: effects.tasks.map(stampTask) } : effects,
+      writes.map((write) =>
+        write.events.some(lacksPrincipal) ? { ...write, events: write.events.map(stamp) } : write,
+      ),
+      effects?.tasks?.some(({ envelope }) => lacksPrincipal(envelope))
+        ? { ...effects, tasks: effects.tasks.map(stampTask) }
+        : effects,
     );
 }
 
@@ -36,11 +40,15 @@ export function actAsSystem(subscribe: Log['subscribe']): Log['subscribe'] {
   return (options, handle) => subscribe(options, (...batch) => actAs(SYSTEM, () => handle(...batch)));
 }
 
+function lacksPrincipal({ authtype }: NewEvent): boolean {
+  return authtype === undefined;
+}
+
 /** Adds the current principal (the caller, or the system) to a message, unless the message already names one. */
 function stamp<Message extends NewEvent>(message: Message): Message {
-  return message.authtype === undefined ? { ...message, ...currentPrincipal() } : message;
+  return lacksPrincipal(message) ? { ...message, ...currentPrincipal() } : message;
 }
 
 function stampTask(task: OutgoingTask): OutgoingTask {
-  return task.envelope.authtype === undefined ? { ...task, envelope: stamp(task.envelope) } : task;
+  return lacksPrincipal(task.envelope) ? { ...task, envelope: stamp(task.envelope) } : task;
 }

@@ -103,6 +103,8 @@ export interface PendingStep {
 /** The most events of one type that wait for the start of one saga. */
 export const MAX_EARLY = 100;
 
+const FEW_STEPS = 16;
+
 export const absent: SagaState = { status: 'absent' };
 
 /** Steps that the saga waits for. */
@@ -188,8 +190,8 @@ export function isPastCutoff(saga: SagaState): boolean {
 /** Returns the users whom a saga has asked for a reply so far. */
 export function askedUsersOf(state: SagaState): string[] {
   if (state.status === 'ended') return state.askedUsers ?? [];
-  const decisions = Object.values(underway(state)?.decided ?? {});
-  return [...new Set(decisions.flatMap(({ from }) => from ?? []))];
+  const decided = underway(state)?.decided;
+  return decided ? [...new Set(Object.values(decided).flatMap(({ from }) => from ?? []))] : [];
 }
 
 /** Applies an event to a saga's state. It never throws: an event that does not fit the state changes nothing. */
@@ -272,9 +274,8 @@ function advance(saga: Underway): Underway {
   const { plan } = saga;
   if (saga.pending.length > 0 && !plan.flow) return saga;
   const open = firstOpenStage(saga);
-  const isConfirmed = open.every((step) => plan.afterwards.some((steps) => steps.includes(baseOf(step))));
-  const status = saga.status === 'running' && isConfirmed ? 'completing' : saga.status;
-  const deciding = status === 'compensating' ? undefined : findUndecided(saga, open);
+  const status = saga.status === 'running' && areAfterwards(plan, open) ? 'completing' : saga.status;
+  const deciding = status === 'compensating' || !plan.flow ? undefined : findUndecided(saga, open);
   if (deciding !== undefined) return { ...saga, status, deciding };
   const pending = runningOf(plan, open).map(
     (step) => saga.pending.find((each) => each.step === step) ?? { step, attempt: 1, resumed: 0 },
@@ -282,6 +283,11 @@ function advance(saga: Underway): Underway {
   const next = { ...saga, status, pending };
   if (plan.flow) delete next.deciding;
   return next;
+}
+
+function areAfterwards({ afterwards }: Plan, instances: string[]): boolean {
+  if (afterwards.length === 0) return instances.length === 0;
+  return instances.every((instance) => afterwards.some((steps) => steps.includes(baseOf(instance))));
 }
 
 function findUndecided(saga: Underway, open: string[]): string | undefined {
@@ -292,9 +298,15 @@ function findUndecided(saga: Underway, open: string[]): string | undefined {
 }
 
 function firstOpenStage({ stages, done }: Underway): string[] {
-  const steps = new Set(done.map(({ step }) => step));
-  const isOpen = (step: string) => !steps.has(step);
+  const isOpen = lacksIn(done);
   return stages.find((stage) => stage.some(isOpen))?.filter(isOpen) ?? [];
+}
+
+/** Returns the test of whether an instance is not done. A set pays only for a saga with a long list. */
+export function lacksIn(done: DoneStep[]): (instance: string) => boolean {
+  if (done.length <= FEW_STEPS) return (instance) => !done.some(({ step }) => step === instance);
+  const steps = new Set(done.map(({ step }) => step));
+  return (instance) => !steps.has(instance);
 }
 
 function stepDecided(saga: Underway, { step, ignores, ...decision }: Decision & { step: string }): Underway {

@@ -70,7 +70,7 @@ export function startOnce(context: PartContext, sagas: Sagas): (request: StartRe
     };
     return accept(key, id, async (respond) => {
       if (context.personal) await context.personal.checkNotErased(sagas.definition.input, data);
-      return sagas.startParsed(data, { cause, origin, owner, check, respond });
+      await sagas.startParsed(data, { cause, origin, owner, check, respond });
     });
   };
 }

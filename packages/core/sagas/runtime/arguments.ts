@@ -91,6 +91,7 @@ export class SagaArguments {
 
   #answersOf(saga: Underway, done: DoneStep[], sources: KnownMessage[]): Record<string, unknown> {
     const answers: Record<string, unknown> = {};
+    if (done.length === 0 && !saga.plan.flow) return answers;
     const read = (each: DoneStep) => this.#valueOf(saga, each, sources);
     const isItem = ({ step }: DoneStep) => positionOf(step) !== undefined;
     for (const each of lastRounds(done.filter((one) => !isItem(one)))) {

@@ -75,16 +75,21 @@ export class SagaChanges {
     this.#parts = parts;
   }
 
-  async prepare(input: SagaInput, before: VersionedState<SagaState>, occasion: Occasion): Promise<Change> {
+  /** Gives a promise only if it must load the saga's aggregate. */
+  prepare(input: SagaInput, before: VersionedState<SagaState>, occasion: Occasion): Change | Promise<Change> {
     const { context, commands, subject: ofSubject } = this.#parts;
     const { id } = occasion;
     const rules = { ...commands.rulesOf(id, context.runtime.clock.now()), origin: occasion.origin };
     const proposed = transition(input, before.state, rules);
     // The saga's aggregate is loaded only for a transition that confirms or cancels it.
-    const subject = proposed.conclusion && ofSubject ? await ofSubject.load(id, occasion.fresh) : undefined;
-    const { cancelledFor } = subject ?? {};
-    const decided = cancelledFor === undefined ? proposed : transition(input, before.state, { ...rules, cancelledFor });
-    return this.#toChange(input, before, occasion, { decided, subject });
+    if (!proposed.conclusion || !ofSubject)
+      return this.#toChange(input, before, occasion, { decided: proposed, subject: undefined });
+    return Promise.resolve(ofSubject.load(id, occasion.fresh)).then((subject) => {
+      const { cancelledFor } = subject ?? {};
+      const decided =
+        cancelledFor === undefined ? proposed : transition(input, before.state, { ...rules, cancelledFor });
+      return this.#toChange(input, before, occasion, { decided, subject });
+    });
   }
 
   #toChange(
@@ -190,10 +195,10 @@ export class SagaChanges {
   #entriesOf(id: string, before: SagaState, result: Transition): JournalEntry[] {
     const { definition, journal, commands } = this.#parts;
     const announced = announcedBy(definition, before, result, () => commands.inputIn(result.after));
-    return [
-      ...result.events.flatMap((event) => journal.write(event, id)),
-      ...announced.map((event) => journal.ofContract(event)),
-    ];
+    const entries: JournalEntry[] = [];
+    for (const event of result.events) entries.push(...journal.write(event, id));
+    for (const event of announced) entries.push(journal.ofContract(event));
+    return entries;
   }
 
   #reportFailure({ after, timer }: Transition, { id, cause: { traceparent } }: Occasion): void {

@@ -61,12 +61,14 @@ export class SagaCommands {
   readonly #definition: SagaDefinition;
   readonly #arguments: SagaArguments;
   readonly #pivots: string[];
+  readonly #name: string;
 
   constructor(definition: SagaDefinition) {
     this.#definition = definition;
     this.#arguments = new SagaArguments(definition);
     this.sentData = new SentData(definition, this.#arguments);
     this.#pivots = pivotsOf(definition);
+    this.#name = qualifiedName(definition);
   }
 
   /**
@@ -92,7 +94,7 @@ export class SagaCommands {
       now,
       pivots: this.#pivots,
       decide: (saga, instance) => {
-        const owner = `${qualifiedName(this.#definition)} ${id}`;
+        const owner = `${this.#name} ${id}`;
         return decideStep(
           { owner, tenant: tenantOf(id), saga, step: this.stepOf(instance), instance, now },
           isReplyItem(saga.plan, instance) ? this.#arguments.forData(saga, instance) : this.#arguments.of(saga),
@@ -148,7 +150,8 @@ export class SagaCommands {
    * Returns the id of a step's command. A retry has the same id, so that the other service handles the command once.
    */
   idOf(id: string, saga: Underway, pending: Pick<PendingStep, 'step' | 'resumed'>): string {
-    return this.#addressOf(id, saga, pending).id;
+    if (this.#definition.format) return this.#addressOf(id, saga, pending).id;
+    return toCommandId({ saga: this.#name, step: pending.step, resumed: pending.resumed, id });
   }
 
   /**
@@ -242,7 +245,7 @@ export class SagaCommands {
     const formatted = this.#definition.format?.command(step, this.inputOf(saga) as never, resumed);
     if (formatted) return formatted;
     const subject = `${this.#definition.name}-${id}`;
-    return { id: toCommandId({ saga: qualifiedName(this.#definition), step, resumed, id }), subject, isOwn: true };
+    return { id: toCommandId({ saga: this.#name, step, resumed, id }), subject, isOwn: true };
   }
 
   /** Returns the id of a step's command, and for an undo also that of the command which it undoes. */

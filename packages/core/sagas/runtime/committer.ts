@@ -40,11 +40,13 @@ export interface Handling extends InputOptions {
   begins?: boolean;
 }
 
-/** Decides what to write. `fresh` is set after a conflict, when no cache may be used. */
-type Decide = (
-  before: VersionedState<SagaState>,
-  fresh: boolean,
-) => Promise<{ change: Change; inbox?: AppendEffects['inbox'] }>;
+interface Decided {
+  change: Change;
+  inbox?: AppendEffects['inbox'];
+}
+
+/** Decides what to write, mostly without a promise. `fresh` is set after a conflict, when no cache may be used. */
+type Decide = (before: VersionedState<SagaState>, fresh: boolean) => Decided | Promise<Decided>;
 
 interface Parts {
   context: Pick<PartContext, 'runtime' | 'store' | 'sharedCommits'>;
@@ -87,7 +89,8 @@ export class Committer {
       const guess = fresh ? undefined : guessState(states, stream, handling);
       const before = await (guess ?? states.loadOne(stream, true));
       if (!admits(before, handling.check)) return;
-      const { change, inbox } = await decide(before, fresh);
+      const deciding = decide(before, fresh);
+      const { change, inbox } = deciding instanceof Promise ? await deciding : deciding;
       const { write, timers, after } = change;
       const response = handling.respond?.({ stream, version: after.version });
       // Only an append would show that a guess was wrong, so an input that writes nothing is decided on the stored state.
@@ -103,11 +106,13 @@ export class Committer {
    */
   async prepare(id: string, draft: Draft, handling: Handling): Promise<Step | undefined> {
     const { states, streamOf } = this.#parts;
-    const turn = await draft.take<VersionedState<SagaState>>(this.#queue, id, { waits: !handling.begins });
+    const taking = draft.take<VersionedState<SagaState>>(this.#queue, id, { waits: !handling.begins });
+    const turn = taking instanceof Promise ? await taking : taking;
     if (!turn) return undefined;
     const before =
       turn.latest ?? (await (guessState(states, streamOf(id), handling) ?? states.loadOne(streamOf(id), true)));
-    const { change, inbox } = await this.#deciderOf(id, handling)(before, false);
+    const deciding = this.#deciderOf(id, handling)(before, false);
+    const { change, inbox } = deciding instanceof Promise ? await deciding : deciding;
     if (inbox || change.write.events.length === 0) return undefined;
     turn.latest = change.after;
     return this.#toStep(change, {});
@@ -139,14 +144,23 @@ export class Committer {
   #deciderOf(id: string, handling: Handling): Decide {
     const { commands, changes } = this.#parts;
     const { cause, origin, timer, inbox, answerTo } = handling;
-    return async (before, fresh) => {
-      const made = handling.toInput(before.state);
-      const input = made instanceof Promise ? await made : made;
-      const isOwnAnswer = 'step' in input && commands.isIdOf(answerTo, id, before.state, input.step);
-      const change = await changes.prepare(input, before, { id, cause, origin, timer, fresh });
-      return { change, inbox: inbox && needsInbox(input, before.state, isOwnAnswer) ? inbox : undefined };
-    };
+    return (before, fresh) =>
+      andThen(handling.toInput(before.state), (input) => {
+        const isOwnAnswer = 'step' in input && commands.isIdOf(answerTo, id, before.state, input.step);
+        return andThen(changes.prepare(input, before, { id, cause, origin, timer, fresh }), (change) => ({
+          change,
+          inbox: inbox && needsInbox(input, before.state, isOwnAnswer) ? inbox : undefined,
+        }));
+      });
   }
+}
+
+/** Goes on at once with a value that is no promise. */
+function andThen<Value, Next>(
+  value: Value | Promise<Value>,
+  next: (value: Value) => Next | Promise<Next>,
+): Next | Promise<Next> {
+  return value instanceof Promise ? value.then(next) : next(value);
 }
 
 /** Decides the next input on the state that the first one leaves. */

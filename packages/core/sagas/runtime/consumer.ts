@@ -22,6 +22,7 @@ export function createConsumer(context: PartContext, sagas: Sagas) {
     concerns: (envelope) => sagas.concerns(envelope),
     isUrgent: (envelope: Envelope & TakenAttribute) =>
       sagas.concerns(envelope) && !(envelope.taken && envelope.causationid.startsWith(`${group}:`)),
+    wants: ({ envelope }) => !sagas.passOverTaken(envelope),
     // The positions only save reading, so a start does not depend on them.
     findPositions: () => findFirstPositions(definition, context).catch(() => undefined),
     handle: (envelope, record) => sagas.handleEvent(envelope, record),

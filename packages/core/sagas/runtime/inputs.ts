@@ -44,10 +44,16 @@ export class SagaInputs {
   readonly #keyed = new Map<string, (StepDefinition & { key: string })[]>();
   /** The wire types of the service's own events that start the saga, at the version that this process writes. */
   readonly #ownStarts: Set<string>;
+  /** The wire types of the events that start or cancel the saga, without their versions. */
+  readonly #triggerTypes: Set<string>;
+  /** The ids of the sagas' commands begin with this. */
+  readonly #commandPrefix: string;
 
   constructor(definition: SagaDefinition) {
     this.#definition = definition;
     this.#decoder = new Decoder([CommandAnswered, ...eventsReadBy(definition)]);
+    this.#commandPrefix = `${qualifiedName(definition)}:`;
+    this.#triggerTypes = new Set(definition.triggers.map(({ event }) => event.definition.type));
     const starts = definition.triggers.filter(({ type }) => type === 'start').map(({ event }) => event);
     const own = starts.filter(({ service }) => service === definition.contract.service);
     this.#ownStarts = new Set(own.map(({ definition: event }) => `${event.type}.v${writtenVersion(event)}`));
@@ -67,8 +73,19 @@ export class SagaInputs {
 
   /** Whether the user's code decides if an event starts or cancels a saga. */
   isTrigger(envelope: Envelope): boolean {
-    const type = this.#decoder.find(envelope)?.definition.type;
-    return this.#definition.triggers.some(({ event }) => event.definition.type === type);
+    return this.#triggerTypes.has(this.#decoder.find(envelope)?.definition.type ?? '');
+  }
+
+  /** Whether a service's event answers a command of these sagas, and can mean nothing else to them. */
+  isOnlyAnswer(envelope: Envelope): boolean {
+    const message = this.#decoder.find(envelope);
+    if (!message || message === CommandAnswered || this.#concernsOthers(message.definition.type)) return false;
+    return envelope.causationid.startsWith(this.#commandPrefix);
+  }
+
+  /** Whether an event of this type may concern other sagas than the sender of its command. */
+  #concernsOthers(type: string): boolean {
+    return this.#keyed.has(type) || this.#triggerTypes.has(type);
   }
 
   /** Whether an event of the saga's own service may start it. */
@@ -117,11 +134,12 @@ export class SagaInputs {
   #address(message: EventType, envelope: Envelope): Addressed[] {
     const { data } = this.#decoder.decode(envelope);
     const { type } = message.definition;
-    const named = parseCommandId(envelope.causationid);
-    const cause = named?.saga === qualifiedName(this.#definition) ? named : undefined;
+    const { causationid } = envelope;
+    const cause = causationid?.startsWith(this.#commandPrefix) ? parseCommandId(causationid) : undefined;
+    const answers = cause ? this.#answers(cause, envelope) : [];
+    if (!this.#concernsOthers(type)) return answers;
     // The answer to one of this saga's commands belongs to the step that sent it, whatever its fields say.
     const keyed = (this.#keyed.get(type) ?? []).filter((step) => step.kind === 'event' || !cause);
-    const answers = cause ? this.#answers(cause, envelope) : [];
     const awaited = keyed.flatMap((step) =>
       this.#toInputs(step, envelope).map((input) => ({
         id: toStreamId(envelope.tenant, asRecord(data)[step.key]) ?? '',
@@ -190,12 +208,13 @@ export class SagaInputs {
   #toInputs(step: StepDefinition, { type, data }: WireMessage): StepInput[] {
     const known = this.#decoder.find({ type })?.definition.type;
     const isAmong = (events: readonly EventType[]) => events.some(({ definition }) => definition.type === known);
-    if (step.kind === 'command' && isAmong([...step.rejected, ...(step.tolerated ?? [])])) {
+    if (step.kind === 'command' && (isAmong(step.rejected) || isAmong(step.tolerated ?? []))) {
       const tolerable = !isAmong(step.rejected) && { tolerable: { answer: { type, data } } };
       const detail = detailOf(step, this.#decoder.decode({ type, data }), this.#withoutPersonal({ type, data }));
       return [{ type: 'rejected', step: step.name, detail, ...tolerable }];
     }
-    return isAmong(answersTo(step)) ? [{ type: 'done', step: step.name, answer: { type, data } }] : [];
+    const isDone = isAmong(step.kind === 'command' ? step.done : answersTo(step));
+    return isDone ? [{ type: 'done', step: step.name, answer: { type, data } }] : [];
   }
 }
 

@@ -140,7 +140,7 @@ export class Sagas implements Kin {
   ): Promise<void> {
     // A custom format would lose the owner.
     const { id, toInput } = this.#toStart(input, options.cause.tenant, this.definition.format ? undefined : owner);
-    return this.#committer.handle(id, { ...options, toInput, begins: true });
+    await this.#committer.handle(id, { ...options, toInput, begins: true });
   }
 
   /** Cancels a saga, unless it is confirmed or cancelled already. */
@@ -207,6 +207,13 @@ export class Sagas implements Kin {
 
   concerns(envelope: Envelope): boolean {
     return this.#inputs.concerns(envelope);
+  }
+
+  /** Passes over an answer from the log that its saga took in the commit that wrote it. @returns false if the event must be handled */
+  passOverTaken(envelope: Envelope & TakenAttribute): boolean {
+    if (envelope.taken !== true || !this.#inputs.isOnlyAnswer(envelope)) return false;
+    this.#answeredAt = Date.parse(envelope.time);
+    return true;
   }
 
   /** Returns the `Sender` by which these sagas take events in a shared commit, unless an event must wait. */

@@ -36,7 +36,7 @@ export function createSender({ definition, inputs, committer, context, toStart, 
     if (!addressed || 'start' in addressed !== begins || others.length > 0) return undefined;
     const { id, toInput } =
       'start' in addressed ? toStart(addressed.start, event.tenant) : { ...addressed, toInput: () => addressed.input };
-    return committer.prepare(id, draft, {
+    return await committer.prepare(id, draft, {
       cause: { ...causeOf(event), ...SYSTEM },
       origin: originOf({ envelope: event }),
       inbox: { consumer: qualifiedName(definition), messageId: event.id },

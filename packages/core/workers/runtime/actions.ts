@@ -44,7 +44,8 @@ export class WorkerActions implements CommandActions {
   async begin(due: Due): Promise<Begun | Rejected | Done> {
     const call = this.#call;
     // A command that has killed processes may be set aside. Its dead letter then stands for this copy.
-    const screened = await this.#service.workers.suspects.screen(this.#watch, due.stored);
+    const screening = this.#service.workers.suspects.screen(this.#watch, due.stored);
+    const screened = screening instanceof Promise ? await screening : screening;
     if (!screened) return DONE;
     if (isReplaced(call, screened.receipt)) return reject(due, screened, REPLACED);
     const admitting = admitCall(this.#service, call, screened.receipt);

@@ -33,30 +33,36 @@ export class Draft {
   readonly handedOver = new Set<OutgoingTask>();
   /** The commands that a step has answered, and the answers that a saga has taken. */
   readonly #handled = new Set<OutgoingTask | NewEvent>();
-  readonly #turns = new Map<KeyedQueue, Map<string, Turn<unknown>>>();
+  readonly #turns: { queue: KeyedQueue; key: string; turn: Turn<unknown> }[] = [];
   readonly #releases: (() => void)[] = [];
   #isClosed = false;
 
   /** Registers a turn that the caller has taken already. The caller keeps that turn until the commit. */
   hold<State>(queue: KeyedQueue, key: string, turn: Turn<State>): Turn<State> {
-    this.#turns.set(queue, (this.#turns.get(queue) ?? new Map()).set(key, turn));
+    this.#turns.push({ queue, key, turn });
     return turn;
   }
 
   /**
    * Takes the turn of a key until the draft is released. A draft waits only for its first turn, so two drafts cannot deadlock.
-   * @returns undefined if other work has the turn, or the draft is stopped
+   * @returns undefined if other work has the turn, or the draft is stopped; a promise only if it waits
    */
-  async take<State>(queue: KeyedQueue, key: string, { waits = false } = {}): Promise<Turn<State> | undefined> {
+  take<State>(
+    queue: KeyedQueue,
+    key: string,
+    { waits = false } = {},
+  ): Turn<State> | undefined | Promise<Turn<State> | undefined> {
     if (this.#isClosed) return undefined;
-    const held = this.#turns.get(queue)?.get(key);
-    if (held) return held as Turn<State>;
+    const held = this.#turns.findLast((each) => each.queue === queue && each.key === key);
+    if (held) return held.turn as Turn<State>;
     if (queue.isBusy(key) && !this.#mayWait(waits)) return undefined;
     const { ahead, end } = queue.acquire(key);
-    if (ahead) await ahead;
-    if (this.#isClosed) return void end();
-    this.#releases.push(end);
-    return this.hold<State>(queue, key, {});
+    const begin = () => {
+      if (this.#isClosed) return void end();
+      this.#releases.push(end);
+      return this.hold<State>(queue, key, {});
+    };
+    return ahead ? ahead.then(begin) : begin();
   }
 
   /**
@@ -78,16 +84,19 @@ export class Draft {
 
   /** Returns one append for each store, without the commands that are answered already. */
   toAppends(): PlannedAppend[] {
-    const appends = new Map<Step['store'], JoinedAppend>();
+    const appends: JoinedAppend[] = [];
     for (const { store, writes, effects } of this.steps) {
-      // Only the draft's first step can have an inbox row or a response.
-      const append = appends.get(store) ?? { store, writes: [], effects: { ...effects, tasks: [], levels: [] } };
-      if (appends.has(store)) append.effects.timers = joinTimers(append.effects.timers, effects.timers);
-      appends.set(store, append);
+      let append = appends.find((each) => each.store === store);
+      if (append) append.effects.timers = joinTimers(append.effects.timers, effects.timers);
+      else {
+        // Only the draft's first step can have an inbox row or a response.
+        append = { store, writes: [], effects: { ...effects, tasks: [], levels: [] } };
+        appends.push(append);
+      }
       for (const write of writes) this.#joinWrite(append, write);
       this.#joinEffects(append, effects);
     }
-    return [...appends.values()];
+    return appends;
   }
 
   release(): void {
@@ -96,7 +105,7 @@ export class Draft {
   }
 
   #mayWait(isWilling: boolean): boolean {
-    return isWilling && this.#turns.size === 0;
+    return isWilling && this.#turns.length === 0;
   }
 
   #joinWrite({ writes }: JoinedAppend, write: StreamWrite): void {
@@ -118,7 +127,8 @@ export class Draft {
   }
 
   /** Whether a step changes a level that the draft changes already, as when two steps claim one unique value. */
-  #repeatsLevel({ store, effects: { levels = [] } }: Step): boolean {
+  #repeatsLevel({ store, effects: { levels } }: Step): boolean {
+    if (!levels || this.steps.length === 0) return false;
     const isChanged = ({ name }: { name: string }) => levels.some((level) => level.name === name);
     return this.steps.some((step) => step.store === store && step.effects.levels?.some(isChanged));
   }

@@ -141,11 +141,8 @@ export class SharedCommits {
   /** Only the first event of a stream starts a saga here, since a saga must see the events of a stream in their order. */
   #findStarts({ writes }: Step): SagaEvent[] {
     const starts: SagaEvent[] = [];
-    for (const {
-      stream,
-      expected,
-      events: [event],
-    } of writes) {
+    for (const { stream, expected, events } of writes) {
+      const event = events[0];
       if (expected !== 0 || !event) continue;
       for (const sender of this.#senders.values())
         if (sender.startsOn?.(event))
@@ -200,7 +197,8 @@ export class SharedCommits {
   }
 
   #senderOf(commandId: string): Sender | undefined {
-    return this.#senders.get(commandId.slice(0, Math.max(0, commandId.indexOf(':'))));
+    const end = commandId.indexOf(':');
+    return end < 0 ? undefined : this.#senders.get(commandId.slice(0, end));
   }
 
   #add(draft: Draft, step: Step, handled?: OutgoingTask | NewEvent): boolean {
