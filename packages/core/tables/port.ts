@@ -10,11 +10,15 @@ export type Purpose = 'read' | 'write' | 'step';
 export interface TableStore<Db = unknown> {
   readonly kind: 'database';
   /** Begins a transaction, which the caller must `end`. One that reads sees one snapshot. */
-  begin(purpose: Purpose): Promise<TableTransaction<Db>>;
+  begin(purpose: Purpose, first?: FirstCall): Promise<TableTransaction<Db>>;
   /** Runs the write of a request when its turn comes, and gives up at a deadline in epoch milliseconds. */
   inTurn(work: () => Promise<void>, deadline: number): Promise<void>;
   /** Runs `work` in a transaction, and commits unless it throws. */
-  transact<Result>(purpose: Purpose, work: (transaction: TableTransaction<Db>) => Promise<Result>): Promise<Result>;
+  transact<Result>(
+    purpose: Purpose,
+    work: (transaction: TableTransaction<Db>) => Promise<Result>,
+    first?: FirstCall,
+  ): Promise<Result>;
   /** Returns the progress of a projection, as a transaction sees it, or else as it is committed. */
   progressOf(projection: string, transaction?: TableTransaction<Db>): Progress;
   /** Returns the tables as a whole, as a transaction sees them. */
@@ -27,6 +31,11 @@ export interface TableStore<Db = unknown> {
   writers(): Promise<string[]>;
   ping(): Promise<void>;
   close(): Promise<void>;
+}
+
+/** Names the tenant of a transaction that will begin with `runFor`, which saves that call a round trip. */
+export interface FirstCall {
+  tenant: string | undefined;
 }
 
 export interface TableTransaction<Db = unknown> extends Required<OpenTransaction> {

@@ -92,7 +92,7 @@ async function beginStep<Result>(
   store: TableStore,
   { tenant, signal, about, run, onWrite }: StepWork<unknown, unknown, Result>,
 ): Promise<Uncommitted<Result>> {
-  const transaction = await store.begin('step');
+  const transaction = await store.begin('step', { tenant });
   signal?.addEventListener('abort', () => void transaction.end());
   try {
     signal?.throwIfAborted();

@@ -21,7 +21,9 @@ export interface Session {
 }
 
 /** What a lane needs of its pool. */
-export interface LaneHost extends Omit<Connections<Session>, 'close'> {
+export interface LaneHost extends Omit<Connections<Session>, 'close' | 'settingsStatement'> {
+  /** The settings that each connection has for its whole session. */
+  settings: SessionSettings;
   preconditions: Precondition[];
   /** Whether statements are prepared under a name. A pooler may not keep track of those. */
   prepares(): boolean;
@@ -63,7 +65,7 @@ export class Lane<Note> implements Connections<Note> {
     this.#rename = renameSchemas(options.url, options.schemas);
     const { isStandard, settings, url } = options;
     const all = { ...(isStandard && STATEMENT_SETTINGS), ...settings, search_path: schemaOf(url) ?? 'public' };
-    this.settingsStatement = `${host.settingsStatement}; ${toSettingsStatement(all, 'transaction')}`;
+    this.settingsStatement = toSettingsStatement(all, 'transaction', host.settings);
   }
 
   /** Runs `work`, on no more connections at a time than the adapter would have of its own. */

@@ -65,11 +65,12 @@ export class SharedPool {
   constructor(options: SharedPoolOptions) {
     const { url, connections, watch, preconditions = [] } = options;
     this.#options = options;
+    // Behind a pooler, a setting of the session would reach the server connections of other clients.
+    const settings = url === options.sessionUrl ? CONNECTION_SETTINGS : {};
     this.#connections = new OwnConnections<Session>({
       url,
       connections,
-      // Behind a pooler, a setting of the session would reach the server connections of other clients.
-      settings: url === options.sessionUrl ? CONNECTION_SETTINGS : {},
+      settings,
       types: standardTypes,
       queryTimeoutMs: QUERY_TIMEOUT_MS,
       expectedErrors: EXPECTED_ERRORS,
@@ -85,7 +86,7 @@ export class SharedPool {
     });
     this.#host = {
       preconditions,
-      settingsStatement: this.#connections.settingsStatement,
+      settings,
       withConnection: (work) => this.#withConnection(work),
       countOpened: () => this.#connections.countOpened(),
       ping: () => this.#ping(),

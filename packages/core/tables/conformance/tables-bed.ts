@@ -55,7 +55,11 @@ export class TablesBed {
   }
 
   run<Result>(tenant: string | undefined, work: (db: pg.Pool) => Promise<Result>, purpose: Purpose = 'step') {
-    return this.store.transact(purpose, (transaction) => transaction.runFor(tenant, work));
+    return this.store.transact(
+      purpose,
+      (transaction) => transaction.runFor(tenant, work),
+      purpose === 'write' ? undefined : { tenant },
+    );
   }
 
   async ask(tenant: string | undefined, text: string, ...values: unknown[]) {

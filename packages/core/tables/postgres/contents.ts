@@ -67,7 +67,8 @@ export function postgresContents(ask: Ask, schema: string, own: string): Content
         );
       return (await ask<{ rows: number }>(`select (${[0, ...counts].join(' + ')})::float8 as rows`))[0]?.rows ?? 0;
     },
-    written: async () => (await ask<{ name: string }>(WRITTEN, schema, own)).map(({ name }) => name),
+    written: async () =>
+      (await ask<{ name: string }>({ name: 'tables-written', text: WRITTEN }, schema, own)).map(({ name }) => name),
     read: () => ask(READ, schema),
     async search(tenant, { id, texts }) {
       const forms = [...new Set(texts.flatMap((text) => [text, text.toLowerCase(), text.toUpperCase()]))];

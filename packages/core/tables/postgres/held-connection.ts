@@ -31,14 +31,23 @@ export const CATALOG_WRITES = `${['pg_class', 'pg_proc', 'pg_policy', 'pg_trigge
   .join(' + ')} as "catalogWrites"`;
 
 /** What a transaction has found at its beginning. `pid` and `began` tell it from a later one on the same connection. */
-type Beginning = Record<'pid' | 'began' | 'application' | 'catalogWrites', string>;
+type Beginning = Record<'pid' | 'began' | 'application', string> & { catalogWrites?: string };
 
-const IDENTIFY = `select pg_backend_pid() as pid, now()::text as began, current_setting('application_name') as application, ${CATALOG_WRITES}`;
+/** The statements with which a transaction begins. They take one round trip. */
+export interface Opening {
+  begin: string;
+  /** Whether the beginning must have `catalogWrites`. */
+  watchesCatalog: boolean;
+  /** Statements without rows, which come last. */
+  entry: string;
+}
+
+const IDENTIFY = `select pg_backend_pid() as pid, now()::text as began, current_setting('application_name') as application`;
 const CANCEL = 'select pg_cancel_backend(pid) from pg_stat_activity where pid = $1 and xact_start = $2';
 
-/** Returns the row of the last statement in a text. */
+/** Returns the row of the last `select` in a text. */
 export function lastRowOf<Row extends pg.QueryResultRow>(results: pg.QueryResult<Row>): Row {
-  return [results].flat().at(-1)?.rows[0] as Row;
+  return [results].flat().findLast(({ command }) => command === 'SELECT')?.rows[0] as Row;
 }
 
 interface Hold {
@@ -70,10 +79,15 @@ export class HeldConnection implements Connection {
    * @param beside has other connections than `pool`, for cancelling a statement.
    * @throws CodedError `tables-unavailable`
    */
-  static begin(pool: PostgresPool, beside: PostgresPool, begin: string): Promise<HeldConnection> {
+  static begin(
+    pool: PostgresPool,
+    beside: PostgresPool,
+    { begin, watchesCatalog, entry }: Opening,
+  ): Promise<HeldConnection> {
+    const text = `${begin}; ${IDENTIFY}${watchesCatalog ? `, ${CATALOG_WRITES}` : ''}; ${entry}`;
     return new Promise((resolve, reject) => {
       const hold = async (connection: Connection) => {
-        const beginning = lastRowOf(await connection.query<Beginning>(`${begin}; ${IDENTIFY}`));
+        const beginning = lastRowOf(await connection.query<Beginning>(text));
         const cancel = () =>
           beside.query({ text: CANCEL, values: [beginning.pid, beginning.began] }).catch(() => undefined);
         await new Promise((release) => resolve(new HeldConnection({ connection, release, cancel }, beginning, pool)));

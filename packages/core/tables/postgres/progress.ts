@@ -26,13 +26,8 @@ export function progressMigrations(schema: string): Migration[] {
 }
 
 export function postgresProgress(ask: Ask, schema: string, projection: string): Progress {
-  const read = async (lock = '') =>
-    (
-      await ask<StoredState>(
-        `select revision::float8, state from ${schema}.states where projection = $1 ${lock}`,
-        projection,
-      )
-    )[0];
+  const select = `select revision::float8, state from ${schema}.states where projection = $1`;
+  const read = async (name: string, text: string) => (await ask<StoredState>({ name, text }, projection))[0];
   const run = async (text: string, ...values: unknown[]) => void (await ask(text, projection, ...values));
   return {
     kept: postgresKept(ask, schema, projection),
@@ -41,9 +36,9 @@ export function postgresProgress(ask: Ask, schema: string, projection: string): 
       return ask(`select projection as name, state from ${schema}.states where projection <> $1`, projection);
     },
     create: (state) => run(`insert into ${schema}.states values ($1, 0, $2) on conflict do nothing`, state),
-    read: () => read(),
+    read: () => read('projection-read', select),
     async lock() {
-      const stored = await read('for update');
+      const stored = await read('projection-lock', `${select} for update`);
       if (!stored) throw tableErrors.error('tables-unavailable', `the projection ${projection} has no stored state`);
       return stored;
     },

@@ -17,7 +17,11 @@ export class RowWriteCounter {
 
   static async open(connection: Connection, schema: string, tables: readonly string[]): Promise<RowWriteCounter> {
     const names = tables.map((table) => `"${schema}".${pg.escapeIdentifier(table)}`);
-    const { rows } = await connection.query<Record<string, unknown>>({ text: WATCH, values: [names] });
+    const { rows } = await connection.query<Record<string, unknown>>({
+      name: 'tables-watch',
+      text: WATCH,
+      values: [names],
+    });
     return new RowWriteCounter(rows[0] ?? {});
   }
 

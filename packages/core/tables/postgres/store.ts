@@ -9,7 +9,7 @@ import type { TablesDefinition } from '../definition.ts';
 import { tableErrors } from '../errors.ts';
 import { rowsIn, senderOf } from '../orm-statements.ts';
 import type { TableStore } from '../port.ts';
-import type { Ask } from './ask.ts';
+import type { Ask, Prepared } from './ask.ts';
 import { utcTypes } from './call/dates.ts';
 import { Orms } from './call/orms.ts';
 import { readMarks } from './change-marks.ts';
@@ -19,8 +19,8 @@ import { prepareTables, type Destination } from './migrating/prepare.ts';
 import { TABLE_SETTINGS } from './migrating/session.ts';
 import { postgresProgress } from './progress.ts';
 import { protectWritten } from './tenants/review.ts';
-import { ALL_TENANTS, TENANT } from './tenants/row-security.ts';
-import { PostgresTransaction, rethrow, type Site } from './transaction.ts';
+import { TENANT } from './tenants/row-security.ts';
+import { PostgresTransaction, rethrow, toFirstEntry, type Site } from './transaction.ts';
 
 type WatchedDestination = Destination & Partial<Pick<OpenContext, 'watch'>>;
 
@@ -71,16 +71,17 @@ export async function openTables<Db>(
   const store: TableStore<Db> = {
     kind: 'database',
     inTurn: (work, deadline) => requests.run(work, { deadline }),
-    async begin(purpose) {
-      const held = await HeldConnection.begin(
-        transactions,
-        reads,
-        `${BEGIN[purpose === 'read' ? 'read' : 'write'](own)}; set local ${ALL_TENANTS} = 'on'`,
-      );
-      return new PostgresTransaction(held, site, purpose);
+    async begin(purpose, first) {
+      const held = await HeldConnection.begin(transactions, reads, {
+        begin: BEGIN[purpose === 'read' ? 'read' : 'write'](own),
+        // A projection counts a new partition as a write, and with tenants each new object must be protected.
+        watchesCatalog: purpose === 'write' || (purpose === 'step' && Boolean(site.protect)),
+        entry: toFirstEntry(site, first),
+      });
+      return new PostgresTransaction(held, site, purpose, first);
     },
-    async transact(purpose, work) {
-      const transaction = await store.begin(purpose);
+    async transact(purpose, work, first) {
+      const transaction = await store.begin(purpose, first);
       try {
         const result = await work(transaction);
         await transaction.commit();
@@ -105,9 +106,10 @@ export async function openTables<Db>(
 
 /** No failure of our own statements is the fault of an event or a request, so each counts as an outage. */
 function askOn(connection: Pick<StandardPool, 'query'>): Ask {
-  return async <Row extends pg.QueryResultRow>(text: string, ...values: unknown[]) => {
+  return async <Row extends pg.QueryResultRow>(statement: string | Prepared, ...values: unknown[]) => {
+    const config = typeof statement === 'string' ? { text: statement, values } : { ...statement, values };
     try {
-      return (await connection.query<Row>({ text, values })).rows;
+      return (await connection.query<Row>(config)).rows;
     } catch (cause) {
       throw tableErrors.error('tables-unavailable', errorMessage(cause), { cause });
     }

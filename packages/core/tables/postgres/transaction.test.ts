@@ -88,6 +88,20 @@ describe.each(['its own pool', 'the pool of one database'])('on %s', (pool) => {
     expect([seen, await bed.run('south', list)]).toEqual([left, []]);
   });
 
+  test('a transaction that has begun for one tenant gives its first call only the rows of the tenant of that call', async () => {
+    await bed.ask('first', add(1));
+    const count = async (db: pg.Pool) => (await db.query('table notes')).rowCount;
+    const first = { tenant: 'first' };
+    expect(await bed.store.transact('read', (each) => each.runFor('second', count), first)).toBe(0);
+    const afterOurs = await bed.store.transact(
+      'step',
+      (each) => each.connection.query('select').then(() => each.runFor('second', count)),
+      { tenant: 'second' },
+    );
+    expect(afterOurs).toBe(0);
+    expect(await bed.store.transact('read', (each) => each.runFor('first', count), first)).toBe(1);
+  });
+
   test('deferred work runs at the end of each call of a batch, for its tenant', async () => {
     const tenants = [...'abcdefghijk'];
     await bed.store.transact('write', async (each) => {

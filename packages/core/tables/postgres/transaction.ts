@@ -1,9 +1,9 @@
 import type { Connection } from '@tradewind/chassis/postgres/connection.ts';
 import pg from 'pg';
 import { tableErrors } from '../errors.ts';
-import type { Purpose, RowWrites, TableTransaction } from '../port.ts';
+import type { FirstCall, Purpose, RowWrites, TableTransaction } from '../port.ts';
 import type { Orms } from './call/orms.ts';
-import { StatementRollback } from './call/statement-rollback.ts';
+import { SAVEPOINT, StatementRollback } from './call/statement-rollback.ts';
 import { UserCall } from './call/user-call.ts';
 import { toMarking } from './change-marks.ts';
 import { CATALOG_WRITES, lastRowOf, toTablesError, type HeldConnection } from './held-connection.ts';
@@ -49,6 +49,7 @@ export class PostgresTransaction<Db> implements TableTransaction<Db> {
   /** The tenant that the settings are for; undefined while they are ours. Data without a tenant has the empty text. */
   #entered: string | undefined;
   #calls = 0;
+  /** Undefined if nothing depends on the objects that a call makes. */
   #catalogWrites: unknown;
   /** The statement that defers constraints again. It is read once a second call needs it. */
   #deferral: string | undefined;
@@ -61,11 +62,13 @@ export class PostgresTransaction<Db> implements TableTransaction<Db> {
   #counter: RowWriteCounter | undefined;
   #lastWrites: RowWrites = { inserted: 0, changed: 0 };
 
-  constructor(held: HeldConnection, site: Site<Db>, purpose: Purpose) {
+  /** @param held has begun with the statements of `toFirstEntry`. */
+  constructor(held: HeldConnection, site: Site<Db>, purpose: Purpose, first: FirstCall | undefined) {
     this.#held = held;
     this.#site = site;
     this.#purpose = purpose;
-    this.#rollback = new StatementRollback(held);
+    this.#rollback = new StatementRollback(held, first !== undefined);
+    this.#entered = first && (first.tenant ?? '');
     this.#catalogWrites = held.beginning.catalogWrites;
     this.connection = {
       query: async <Row extends pg.QueryResultRow>(statement: string | pg.QueryConfig) => {
@@ -122,6 +125,7 @@ export class PostgresTransaction<Db> implements TableTransaction<Db> {
   }
 
   async #enter(tenant: string, rollback: StatementRollback | undefined): Promise<void> {
+    if (this.#calls === 1 && tenant === this.#entered) return;
     if (this.#calls === 2 && this.#purpose !== 'read') {
       this.#deferral = await readDeferral(this.connection);
       if (this.#deferral) await this.#held.query(this.#deferral);
@@ -142,9 +146,10 @@ export class PostgresTransaction<Db> implements TableTransaction<Db> {
       clearLasting(),
       this.#held.settings,
       this.#deferral,
-      this.#toEntry(this.#calls < CALLS_WITH_ROLLBACK ? undefined : this.#entered),
-      `select ${CATALOG_WRITES}${this.#counter ? `, ${this.#counter.columns}` : ''}`,
+      this.#calls < CALLS_WITH_ROLLBACK ? this.#toReturn() : this.#toEntry(this.#entered),
     ];
+    if (this.#catalogWrites === undefined) return void (await this.#held.query(statements.join('; ')));
+    statements.push(`select ${CATALOG_WRITES}${this.#counter ? `, ${this.#counter.columns}` : ''}`);
     const counts = lastRowOf(await this.#held.query(statements.join('; ')));
     if (this.#counter) this.#lastWrites = this.#counter.take(counts);
     if (counts.catalogWrites === this.#catalogWrites) return;
@@ -157,17 +162,13 @@ export class PostgresTransaction<Db> implements TableTransaction<Db> {
   /** Returns the statements that give the transaction to a tenant, or back to us. The caller must send them. */
   #toEntry(tenant: string | undefined): string {
     this.#entered = tenant;
-    const { role, schema } = this.#site;
-    const settings =
-      tenant === undefined
-        ? ['role to default', 'search_path to default', `${TENANT} to ''`, `${ALL_TENANTS} to 'on'`]
-        : [
-            `role to ${role ?? 'default'}`,
-            `search_path to "${schema}", public`,
-            `${TENANT} to ${pg.escapeLiteral(tenant)}`,
-            `${ALL_TENANTS} to 'off'`,
-          ];
-    return settings.map((each) => `set local ${each}`).join('; ');
+    return toEntry(this.#site, tenant);
+  }
+
+  /** Gives the transaction back to us, once the role and the search path are reset. The caller must send the statements. */
+  #toReturn(): string {
+    this.#entered = undefined;
+    return FOR_ALL_TENANTS;
   }
 
   /** After `reset role`, the user's code would have the role that passes row-level security. */
@@ -178,6 +179,24 @@ export class PostgresTransaction<Db> implements TableTransaction<Db> {
       `select set_config('role', '${role}', true) from pg_roles where rolname = current_user and (rolsuper or rolbypassrls)`,
     );
   }
+}
+
+const FOR_ALL_TENANTS = `set local ${TENANT} to ''; set local ${ALL_TENANTS} to 'on'`;
+
+function toEntry<Db>({ role, schema }: Site<Db>, tenant: string | undefined): string {
+  if (tenant === undefined) return `set local role to default; set local search_path to default; ${FOR_ALL_TENANTS}`;
+  const settings = [
+    `role to ${role ?? 'default'}`,
+    `search_path to "${schema}", public`,
+    `${TENANT} to ${pg.escapeLiteral(tenant)}`,
+    `${ALL_TENANTS} to 'off'`,
+  ];
+  return settings.map((each) => `set local ${each}`).join('; ');
+}
+
+/** Returns the statements that give a new transaction to its first call, or to us. */
+export function toFirstEntry<Db>(site: Site<Db>, first: FirstCall | undefined): string {
+  return first ? `${toEntry(site, first.tenant ?? '')}; ${SAVEPOINT}` : `set local ${ALL_TENANTS} to 'on'`;
 }
 
 export function rethrow(error: unknown): never {

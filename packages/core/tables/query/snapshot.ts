@@ -50,7 +50,7 @@ export function snapshotFor(
     };
     // A rebuild cannot empty the tables before this snapshot has ended, so a long export gives way to it.
     const giveWay = inBackground(checkBuilds);
-    const result = await store.transact('read', (transaction) => {
+    const inTransaction = (transaction: TableTransaction) => {
       const inTime = (read: () => Promise<Row[]>) => until(options.deadline, context.runtime.clock, read);
       let batches: AsyncGenerator<Row[], void> | undefined;
       return work({
@@ -65,7 +65,8 @@ export function snapshotFor(
         },
         keepAlive: () => transaction.connection.query('select').then(giveWay),
       });
-    });
+    };
+    const result = await store.transact('read', inTransaction, { tenant: reading.caller.tenant });
     // The check needs another connection. Transactions that waited for one could hold all those of a pooler.
     await checkBuilds();
     return result;

@@ -101,7 +101,8 @@ export class UnservedSearch {
     return this.#inEach(served, async (from, { name, url }) => {
       if (!(await hasTable(from, `${progressSchemaOf(url)}.states`))) return [];
       await firstRow(from, `select set_config($1, 'on', true)`, [ALL_TENANTS]);
-      const ask: Ask = (text, ...values) => allRows(from, text, values);
+      const ask: Ask = (statement, ...values) =>
+        allRows(from, typeof statement === 'string' ? statement : statement.text, values);
       const { search } = postgresContents(ask, schemaNamed(url, 'tables'), progressSchemaOf(url));
       return [[name, await search(this.#tenant ?? firstOf(this.#system.tenants), { id: this.#id, texts })]];
     });

@@ -1,14 +1,16 @@
 import type { Connection } from '@tradewind/chassis/postgres/connection.ts';
 
-const SAVEPOINT = 'savepoint tradewind_statement';
+export const SAVEPOINT = 'savepoint tradewind_statement';
 
 /** Keeps a savepoint before the user's statements, so that one which fails takes back only itself. */
 export class StatementRollback {
   readonly #connection: Connection;
   /** A savepoint is `fresh` until a statement follows it. */
-  #savepoint: 'none' | 'fresh' | 'used' = 'none';
+  #savepoint: 'none' | 'fresh' | 'used';
 
-  constructor(connection: Connection) {
+  /** @param isSet whether the transaction has set `SAVEPOINT` already. */
+  constructor(connection: Connection, isSet: boolean) {
+    this.#savepoint = isSet ? 'fresh' : 'none';
     this.#connection = connection;
   }
 
