@@ -1,7 +1,7 @@
 import type { Envelope, NewEvent } from './envelope.ts';
 import { sourceOf } from './names.ts';
 
-// The table of events has envelopes in two forms, and only this module tells them apart.
+// The table of events and the outbox of commands have envelopes in two forms, and only this module tells them apart.
 //
 // A whole envelope is the event's JSON. A short one leaves out `specversion` and `datacontenttype`, and has the usual
 // attributes as words in its field `_`. An attribute that does not fit its word stays as it is, and that word is empty.
@@ -127,11 +127,22 @@ function hasShortForm(event: NewEvent): boolean {
 
 /** Returns the event of a row, whatever its form. The result may be `stored` itself, changed. */
 export function restoreEnvelope(stored: StoredEnvelope, stream: string, version: number): Envelope {
-  const event =
-    'specversion' in stored || typeof stored._ !== 'string' ? (stored as Envelope) : unpack(stored, stored._);
+  const event = toWhole(stored);
   event.subject = stream;
   event.streamversion = version;
   return event;
+}
+
+/** Returns the command of a row, whatever its form. A command keeps its `subject` in both. */
+export function restoreCommand(stored: StoredEnvelope): Envelope {
+  const command = toWhole(stored);
+  if (command.streamversion !== undefined) return command;
+  const { streamversion: _, ...attributes } = command;
+  return attributes;
+}
+
+function toWhole(stored: StoredEnvelope): Envelope {
+  return 'specversion' in stored || typeof stored._ !== 'string' ? (stored as Envelope) : unpack(stored, stored._);
 }
 
 function unpack(stored: StoredEnvelope, packed: string): Envelope {

@@ -68,9 +68,11 @@ export class Appender implements JointStore {
   }
 
   append(writes: StreamWrite[], effects: AppendEffects): Promise<Version[]> {
+    const isFenced = this.database.isFenced();
     let append: PreparedAppend;
     try {
-      append = prepareAppend(writes, effects, this.database.isFenced());
+      // A queue in this database takes a command's text as it is.
+      append = prepareAppend(writes, effects, { events: isFenced, commands: isFenced && !this.#options.queues });
     } catch (error) {
       return Promise.reject(error);
     }

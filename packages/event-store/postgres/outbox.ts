@@ -1,6 +1,5 @@
 import { pageEnd } from '@tradewind/chassis/postgres/page-end.ts';
-import type { Envelope } from '@tradewind/messages/envelope.ts';
-import { restoreEnvelope, type StoredEnvelope } from '@tradewind/messages/stored-envelope.ts';
+import { restoreCommand, restoreEnvelope, type StoredEnvelope } from '@tradewind/messages/stored-envelope.ts';
 import type { EventParts, OutboxLane, Outbox, OutboxRow } from '../outbox.ts';
 import type { Database, Statement } from './database.ts';
 import { HighWaterMark } from './high-water-mark.ts';
@@ -135,7 +134,7 @@ const BACKLOG: Record<OutboxLane, Statement> = {
 
 type OutboxQueryRow =
   | { id: number; stream: string; version: number; envelope: StoredEnvelope; parts: EventParts | null }
-  | { id: number; exchange: string; routing_key: string; envelope: Envelope };
+  | { id: number; exchange: string; routing_key: string; envelope: StoredEnvelope };
 
 /** Creates the `Outbox` adapter for one database. Rows of the log lane go to `topic`. */
 export function postgresOutbox(database: Database, topic: string): Outbox {
@@ -225,8 +224,10 @@ class OutboxStatements {
 }
 
 function outboxRow(row: OutboxQueryRow, topic: string): OutboxRow {
-  if ('exchange' in row)
-    return { id: row.id, lane: 'tasks', exchange: row.exchange, routingKey: row.routing_key, envelope: row.envelope };
+  if ('exchange' in row) {
+    const envelope = restoreCommand(row.envelope);
+    return { id: row.id, lane: 'tasks', exchange: row.exchange, routingKey: row.routing_key, envelope };
+  }
   const envelope = restoreEnvelope(row.envelope, row.stream, row.version);
   const { id, parts } = row;
   return { id, lane: 'log', topic, key: envelope.partitionkey, envelope, ...(parts && { parts }) };

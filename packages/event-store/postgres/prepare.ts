@@ -2,8 +2,8 @@ import { copyMessage } from '@tradewind/messages/copy-json.ts';
 import type { NewEvent } from '@tradewind/messages/envelope.ts';
 import { shortenEnvelope } from '@tradewind/messages/stored-envelope.ts';
 import type { EncodedTask } from '@tradewind/tasks/postgres/claims.ts';
-import type { AppendEffects, LevelChange, StreamWrite, Timer } from '../port.ts';
 import { isAwaited } from '../commit-hints.ts';
+import type { AppendEffects, LevelChange, OutgoingTask, StreamWrite, Timer } from '../port.ts';
 import { checkNames, rowOf, storableJson, storableMessageJson } from '../storable.ts';
 
 /** An append with its parts as JSON, ready for a group. */
@@ -35,12 +35,14 @@ interface PreparedEvent {
   event: NewEvent;
 }
 
+/** Says which messages are stored in their short form. */
+export type Shortens = Record<'events' | 'commands', boolean>;
+
 /**
  * Validates an append, and serialises its parts.
- * @param shortens whether its events are stored in their short form
  * @throws CodedError `event-invalid`
  */
-export function prepareAppend(writes: StreamWrite[], effects: AppendEffects, shortens: boolean): PreparedAppend {
+export function prepareAppend(writes: StreamWrite[], effects: AppendEffects, shortens: Shortens): PreparedAppend {
   checkNames(writes, effects);
   const { inbox, response, tasks = [], timers, levels = [] } = effects;
   const { set = [], clear = [] } = timers ?? {};
@@ -54,11 +56,11 @@ export function prepareAppend(writes: StreamWrite[], effects: AppendEffects, sho
     writes: writes.map(({ stream, expected, events }) => ({
       stream,
       expected: expected === 'any' ? null : expected,
-      events: events.map((event) => prepareEvent(event, shortens)),
+      events: events.map((event) => prepareEvent(event, shortens.events)),
     })),
     inbox: inbox && JSON.stringify({ consumer: inbox.consumer, id: inbox.messageId }),
     response: response && storableJson(rowOf(response), 'answer'),
-    tasks: tasks.map((task) => ({ ...task, line: storableMessageJson(task, task.envelope.type) })),
+    tasks: tasks.map((task) => prepareTask(task, shortens.commands)),
     isQueued: false,
     timers: clear.map((id) => JSON.stringify({ id })).concat(prepareTimers(set)),
     firstDueAt: set.reduce((first, { dueAt }) => Math.min(first, dueAt), Infinity),
@@ -69,6 +71,11 @@ export function prepareAppend(writes: StreamWrite[], effects: AppendEffects, sho
 function prepareEvent(event: NewEvent, shortens: boolean): PreparedEvent {
   const json = storableMessageJson(shortens ? shortenEnvelope(event) : event, event.type);
   return { json, event: copyMessage(event) };
+}
+
+function prepareTask(task: OutgoingTask, shortens: boolean): EncodedTask {
+  const stored = shortens ? { ...task, envelope: shortenEnvelope(task.envelope) } : task;
+  return { ...task, line: storableMessageJson(stored, task.envelope.type) };
 }
 
 /** Of two timers with one id, the later one counts. */

@@ -91,6 +91,24 @@ test('drawn events are read as they were written, with unknown attributes, and S
   );
 });
 
+test('drawn commands wait in the outbox in their short form, and the relay gets them as they were written', async () => {
+  const drawn = [USUAL, ...(await fc.sample(drawnEvent, { seed: 2, numRuns: 300 }))];
+  const tasks = drawn.map((each) => ({ exchange: 'rooms', routingKey: 'hold', envelope: { ...each, subject: 'a' } }));
+  const store = await openPostgresEventStore({ url: database.url, topic: TOPIC, name: 'test', clock: systemClock });
+  try {
+    await store.continuity.identify();
+    await store.append([], { tasks });
+    const rows = await store.scan('tasks', 0, tasks.length);
+    expect(rows.map(({ envelope }) => Object.entries(envelope).sort())).toEqual(
+      tasks.map(({ envelope }) => Object.entries(envelope).sort()),
+    );
+  } finally {
+    await store.close();
+  }
+  const [first] = await sql<{ envelope: object }>(database.url, 'select envelope from outbox_tasks order by id');
+  expect(Object.keys(first!.envelope).sort()).toEqual(['_', 'data', 'partitionkey', 'subject', 'type']);
+});
+
 test('events are whole while an earlier release may serve, and half as long behind the fence, where both are read', async () => {
   const [migrations, folder] = [new URL('migrations/', import.meta.url), mkdtempSync(path.join(tmpdir(), 'earlier-'))];
   for (const file of readdirSync(migrations).filter((name) => name < '017'))

@@ -4,8 +4,12 @@ import { horizonLevel, type Horizon } from '@tradewind/event-store/horizon.ts';
 import type { Level } from '@tradewind/event-store/port.ts';
 import { COUNT_BACKLOGS } from '@tradewind/event-store/postgres/backlog.ts';
 import { FIND_TOMBSTONES } from '@tradewind/event-store/postgres/removal.ts';
-import type { Envelope } from '@tradewind/messages/envelope.ts';
-import { restoreEnvelope, selectAttribute, type StoredEnvelope } from '@tradewind/messages/stored-envelope.ts';
+import {
+  restoreCommand,
+  restoreEnvelope,
+  selectAttribute,
+  type StoredEnvelope,
+} from '@tradewind/messages/stored-envelope.ts';
 import type { StoreCursor, StoreProgress, StoreRow, StoreSource } from '../sources.ts';
 import { findHighWaterMark } from './high-water-mark.ts';
 import { standardSnapshot, type Snapshot } from './snapshot.ts';
@@ -116,6 +120,6 @@ async function* readRest(from: Snapshot, levels: readonly string[]): AsyncIterab
     yield { type: 'unpublished', ...event };
   for await (const { id } of from.rows<{ id: string }>(TIMERS)) yield { type: 'timer', id };
   if (levels.length > 0) for await (const level of from.rows<Level>(LEVELS, [levels])) yield { type: 'level', level };
-  for await (const { envelope } of from.rows<{ envelope: Envelope }>(UNSENT))
-    yield { type: 'unsent', message: envelope };
+  for await (const { envelope } of from.rows<{ envelope: StoredEnvelope }>(UNSENT))
+    yield { type: 'unsent', message: restoreCommand(envelope) };
 }
