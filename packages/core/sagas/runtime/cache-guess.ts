@@ -8,9 +8,10 @@ import type { Aggregates, VersionedState } from '@tradewind/event-store/aggregat
 export function guessState<State, Event>(
   states: Aggregates<State, Event>,
   stream: string,
-  { begins, inbox }: { begins?: boolean; inbox?: object | undefined },
+  { begins, inbox, isJustRead }: { begins?: boolean; inbox?: object | undefined; isJustRead?: boolean },
 ): Promise<VersionedState<State>> | undefined {
   const known = states.cachedOrInitial(stream);
+  if (isJustRead) return Promise.resolve(known);
   // A start of a known saga is refused without an append, and only the store knows whether that saga has expired.
   if (begins) return known.version === 0 ? Promise.resolve(known) : undefined;
   return inbox && known.version > 0 ? states.loadOne(stream) : undefined;

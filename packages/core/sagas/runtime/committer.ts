@@ -38,6 +38,8 @@ export interface Handling extends InputOptions {
   timer?: TimerData;
   /** Set if the saga almost certainly does not exist yet. */
   begins?: boolean;
+  /** Set if the caller has just read the saga from the store, so that the cache has it. */
+  isJustRead?: boolean;
 }
 
 interface Decided {

@@ -23,6 +23,8 @@ export interface Kin {
   definition: SagaDefinition;
   choosePlan(): Plan;
   load(id: string): Promise<SagaState>;
+  /** Returns a saga as this process last knew it. */
+  peek(id: string): { state: SagaState };
   apply(id: string, input: SagaInput, cause: Cause, origin?: Origin): Promise<void>;
 }
 
@@ -87,7 +89,9 @@ export class Family {
         cause,
         origin,
       );
-      child = await kin.load(childId);
+      // Any later change that matters to the parent comes with a nudge of its own.
+      child = kin.peek(childId).state;
+      if (child.status === 'absent') child = await kin.load(childId);
     }
     if (isUndo && child.status === 'running' && isChildOf(child, parent))
       return kin.apply(childId, { type: 'cancel', isDecided: true, ...PARENT_CANCELLED }, cause);

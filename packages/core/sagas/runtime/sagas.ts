@@ -181,9 +181,9 @@ export class Sagas implements Kin {
     return this.#options.kinOf?.(saga) ?? refuseUnknown(saga);
   }
 
-  /** Gives a saga an input from its parent or its child. */
+  /** Gives a saga an input from its parent or its child, for which the saga has just been loaded. */
   apply(id: string, input: SagaInput, cause: Cause, origin?: Origin): Promise<void> {
-    return this.#committer.handleMessage(id, { cause, origin, toInput: () => input });
+    return this.#committer.handleMessage(id, { cause, origin, toInput: () => input, isJustRead: true });
   }
 
   /** Loads a saga's current state from the store. */
