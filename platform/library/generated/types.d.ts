@@ -1812,11 +1812,11 @@ declare module 'tradewind/internal/core/commands/runtime/shared-commits/draft.ts
     hold<State>(queue: KeyedQueue, key: string, turn: Turn<State>): Turn<State>;
     /**
      * Takes the turn of a key until the draft is released. A draft waits only for its first turn, so two drafts cannot deadlock.
-     * @returns undefined if other work has the turn, or the draft is stopped
+     * @returns undefined if other work has the turn, or the draft is stopped; a promise only if it waits
      */
     take<State>(queue: KeyedQueue, key: string, { waits }?: {
       waits?: boolean | undefined;
-    }): Promise<Turn<State> | undefined>;
+    }): Turn<State> | undefined | Promise<Turn<State> | undefined>;
     /**
      * @param handled the command or answer that the step has consumed
      * @returns false if the step cannot be part of the commit
@@ -4605,7 +4605,8 @@ declare module 'tradewind/internal/core/sagas/runtime/changes.ts' {
   export class SagaChanges {
     #private;
     constructor(parts: ChangeParts);
-    prepare(input: SagaInput, before: VersionedState<SagaState>, occasion: Occasion): Promise<Change>;
+    /** Gives a promise only if it must load the saga's aggregate. */
+    prepare(input: SagaInput, before: VersionedState<SagaState>, occasion: Occasion): Change | Promise<Change>;
   }
   export {};
 }
@@ -4702,6 +4703,8 @@ declare module 'tradewind/internal/core/sagas/runtime/committer.ts' {
     timer?: TimerData;
     /** Set if the saga almost certainly does not exist yet. */
     begins?: boolean;
+    /** Set if the caller has just read the saga from the store, so that the cache has it. */
+    isJustRead?: boolean;
   }
   export {};
 }
@@ -4734,6 +4737,10 @@ declare module 'tradewind/internal/core/sagas/runtime/family.ts' {
     definition: SagaDefinition;
     choosePlan(): Plan;
     load(id: string): Promise<SagaState>;
+    /** Returns a saga as this process last knew it. */
+    peek(id: string): {
+      state: SagaState;
+    };
     apply(id: string, input: SagaInput, cause: Cause, origin?: Origin): Promise<void>;
   }
 }
@@ -4771,6 +4778,8 @@ declare module 'tradewind/internal/core/sagas/runtime/inputs.ts' {
     concerns(envelope: Envelope): boolean;
     /** Whether the user's code decides if an event starts or cancels a saga. */
     isTrigger(envelope: Envelope): boolean;
+    /** Whether a service's event answers a command of these sagas, and can mean nothing else to them. */
+    isOnlyAnswer(envelope: Envelope): boolean;
     /** Whether an event of the saga's own service may start it. */
     isOwnStart({ type }: Pick<Envelope, 'type'>): boolean;
     /**
@@ -4906,7 +4915,7 @@ declare module 'tradewind/internal/core/sagas/runtime/sagas.ts' {
      * @throws CodedError `saga-step-unknown`
      */
     kinOf(saga: string): Kin;
-    /** Gives a saga an input from its parent or its child. */
+    /** Gives a saga an input from its parent or its child, for which the saga has just been loaded. */
     apply(id: string, input: SagaInput, cause: Cause, origin?: Origin): Promise<void>;
     /** Loads a saga's current state from the store. */
     load(id: string): Promise<SagaState>;
@@ -4916,6 +4925,8 @@ declare module 'tradewind/internal/core/sagas/runtime/sagas.ts' {
     /** Returns the input of a saga, at its current version; undefined if there is no such saga. */
     inputOf(saga: SagaState): unknown;
     concerns(envelope: Envelope): boolean;
+    /** Passes over an answer from the log that its saga took in the commit that wrote it. @returns false if the event must be handled */
+    passOverTaken(envelope: Envelope & TakenAttribute): boolean;
     /** Returns the `Sender` by which these sagas take events in a shared commit, unless an event must wait. */
     toSender(mustWait: (event: Envelope) => boolean): Sender;
     /**
@@ -11948,10 +11959,10 @@ declare module 'tradewind/messages/codec.ts' {
   /** Returns the wire type of a message at its current version, such as `tradewind.rooms.held.v2`. */
   export function wireType(definition: MessageDefinition): string;
   /** Splits `tradewind.rooms.held.v2` into its type and its version. */
-  export function parseWireType(wire: string): {
+  export function parseWireType(wire: string): Readonly<{
     type: string;
     version: number;
-  };
+  }>;
   /**
    * Returns the wire type that a process could not read, if that is the reason of a failure. Another release may read it.
    * @param reason an error, or its code and message, as a dead letter has them.
