@@ -2,7 +2,7 @@
 SHELL := /bin/sh
 .DEFAULT_GOAL := help
 NODE := node_modules/.bin/node
-# A small semi-space makes V8 collect young garbage sooner, which saves about 100 MB at no measured cost.
+# A small semi-space makes V8 collect young garbage sooner, which saves about 100 MB. A process that takes load gets one that fits the machine.
 SMALL := --max-semi-space-size=6
 export SEED SEEDS FROM ORDER TRACE THREADS MUTANTS ORDERS REPLICAS PORT DATA ONCE ROUNDS TOPOLOGY ONLY SCENARIO PROJECT KAFKA_CLIENT LISTENERS
 # CLUSTER is the name of the kind cluster, and TAG is the tag of the images.
@@ -29,7 +29,7 @@ help: ## list the common targets
 
 demo: ## play 2,000 orders through the example shop, check the ledger, and keep serving the console (ONCE=1 ORDERS=n REPLICAS=n SEED=n DATA=folder PORT=n TOPOLOGY=embedded|compose|kind)
 	@./scripts/install production
-	@$(NODE) $(SMALL) services/shop/demo/main.ts
+	@platform/node/sized $(NODE) services/shop/demo/main.ts
 
 start: ## start the example shop in one process, without generated orders (DATA=folder PORT=n)
 	@./scripts/install production

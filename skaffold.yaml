@@ -1,4 +1,4 @@
-# Written by `tradewind generate` (80951172). Once you edit it, it is left alone.
+# Written by `tradewind generate` (69206ed5). Once you edit it, it is left alone.
 # `skaffold dev` deploys the whole system to the cluster of `tradewind cluster up`, and follows each file that you save. It forwards the gateway,
 # and by its last hook Grafana and Prometheus. `skaffold dev -p SERVICE --cleanup=false` develops one service, in an installed release.
 apiVersion: skaffold/v4beta13
@@ -14,7 +14,7 @@ build:
         manual: &a1
           - { src: "**/*.{ts,tsx,mts,cts,js,jsx,mjs,cjs,sql,html,css,svg,txt,csv}", dest: "." }
           - { src: "**/{[^p],p[^a],pa[^c],pac[^k]}*.json", dest: "." }
-          - src: platform/{cli/tradewind,node/choose,run/compose/**/*.conf,kubernetes/restart/compile,deploy/cluster/keep-forwarding}
+          - src: platform/{cli/tradewind,node/choose,node/sized,run/compose/**/*.conf,kubernetes/restart/compile,deploy/cluster/keep-forwarding}
             dest: "."
           - { src: operator/tradewind-operator, dest: "." }
         hooks:

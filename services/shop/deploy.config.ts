@@ -32,7 +32,7 @@ export default {
     values: 'k8s/values/development.yaml',
     moreValues: ['k8s/values/tour.yaml'],
     sync: [
-      'platform/{cli/tradewind,node/choose,run/compose/**/*.conf,kubernetes/restart/compile,deploy/cluster/keep-forwarding}',
+      'platform/{cli/tradewind,node/choose,node/sized,run/compose/**/*.conf,kubernetes/restart/compile,deploy/cluster/keep-forwarding}',
       'operator/tradewind-operator',
     ],
   },

@@ -38,6 +38,7 @@ test('the package holds what runs and its manual, and no tests of its own', () =
       'packages/messages/contract.ts',
       'services/contracts/orders.ts',
       'platform/node/choose',
+      'platform/node/sized',
       'platform/node/hooks.js',
       'packages/log/postgres/migrations/001_log.sql',
       'services/orders/main.ts',

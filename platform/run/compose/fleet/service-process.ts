@@ -1,6 +1,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, existsSync, fstatSync, openSync, readSync, renameSync, statSync } from 'node:fs';
+import { totalmem } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ReplicaAction, ReplicaCondition } from '@tradewind/console/status.ts';
 import { readHolder } from '@tradewind/host/active-passive/holder.ts';
@@ -13,6 +14,8 @@ const KILL_AFTER_MS = 5_000;
 const READY_EVERY_MS = 50;
 const LOG_LIMIT = 10_000_000;
 const SLOW_CYCLE_MS = 50;
+/** A larger semi-space saves CPU under load, and takes up to three times its size in each of the many processes. */
+const SEMI_SPACE_MB = totalmem() >= 12 * 2 ** 30 ? 16 : 6;
 /** The exit code of a failure that a restart would not fix. */
 const UNRECOVERABLE_EXIT_CODE = 2;
 
@@ -196,7 +199,7 @@ export class ServiceProcess {
     const { size: loggedBefore } = fstatSync(file);
     const { env, program } = this.#options;
     // The IPC channel closes when this process dies, and then the child stops.
-    const child = spawn(process.execPath, [...process.execArgv, '--max-semi-space-size=6', ...program], {
+    const child = spawn(process.execPath, [...process.execArgv, `--max-semi-space-size=${SEMI_SPACE_MB}`, ...program], {
       // The child has its own process group, so Ctrl-C reaches only this process, which stops the children in order.
       env: { NODE_COMPILE_CACHE: process.env['NODE_COMPILE_CACHE'], ...env },
       stdio: ['ignore', file, file, 'ipc'],
