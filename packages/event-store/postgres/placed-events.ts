@@ -19,20 +19,21 @@ export interface EventPlaces {
 export function toRecords(group: PreparedAppend[], heads: Version[], places: EventPlaces): PlacedRecord[] {
   const { at, partitions, offsets, gaps } = places;
   const records: PlacedRecord[] = [];
-  let write = 0;
   let next = 0;
-  for (const { writes } of group)
-    for (const { stream, events } of writes) {
-      let streamversion = heads[write++] ?? 0;
+  group
+    .flatMap(({ writes }) => writes)
+    .forEach(({ stream, events }, write) => {
+      let streamversion = heads[write] ?? 0;
       for (const { event, json } of events) {
         const partition = partitions[next];
         const offset = offsets[next];
-        const gap = gaps[next++] ?? undefined;
+        const gap = gaps[next] ?? undefined;
+        next += 1;
         streamversion += 1;
         if (typeof partition !== 'number' || typeof offset !== 'number') continue;
         const envelope = Object.assign(event, { subject: stream, streamversion });
         records.push({ partition, offset, gap, at, key: event.partitionkey, envelope, size: json.length });
       }
-    }
+    });
   return records;
 }

@@ -90,7 +90,7 @@ function prepareLevelChange(change: LevelChange): string {
 
 /** Names the rows that an append writes. A timer needs no lock, and a level is a key only if its revision is checked. */
 function listNames(writes: StreamWrite[], effects: AppendEffects): Pick<PreparedAppend, 'keys' | 'locked'> {
-  const { inbox, response, timers, levels = [] } = effects;
+  const { inbox, response, timers = {}, levels = [] } = effects;
   const keys: string[] = [];
   const locked: string[] = [];
   const add = (key: string, lock = key) => {
@@ -104,7 +104,7 @@ function listNames(writes: StreamWrite[], effects: AppendEffects): Pick<Prepared
     if (expected === 'any') locked.push(name);
     else add(`level ${name}`, name);
   }
-  timers?.clear?.forEach((id) => keys.push(`timer ${id}`));
-  timers?.set?.forEach(({ id }) => keys.push(`timer ${id}`));
+  timers.clear?.forEach((id) => keys.push(`timer ${id}`));
+  timers.set?.forEach(({ id }) => keys.push(`timer ${id}`));
   return { keys, locked };
 }

@@ -91,8 +91,7 @@ export class Committer {
       const guess = fresh ? undefined : guessState(states, stream, handling);
       const before = await (guess ?? states.loadOne(stream, true));
       if (!admits(before, handling.check)) return;
-      const deciding = decide(before, fresh);
-      const { change, inbox } = deciding instanceof Promise ? await deciding : deciding;
+      const { change, inbox } = await decide(before, fresh);
       const { write, timers, after } = change;
       const response = handling.respond?.({ stream, version: after.version });
       // Only an append would show that a guess was wrong, so an input that writes nothing is decided on the stored state.

@@ -89,9 +89,7 @@ export class Family {
         cause,
         origin,
       );
-      // Any later change that matters to the parent comes with a nudge of its own.
-      child = kin.peek(childId).state;
-      if (child.status === 'absent') child = await kin.load(childId);
+      child = await findStarted(kin, childId);
     }
     if (isUndo && child.status === 'running' && isChildOf(child, parent))
       return kin.apply(childId, { type: 'cancel', isDecided: true, ...PARENT_CANCELLED }, cause);
@@ -106,6 +104,12 @@ export class Family {
     if (parent.status === 'absent' || parent.status === 'ended' || isLost(parent))
       await this.#own.apply(id, { type: 'cancel', isDecided: true, ...PARENT_CANCELLED }, cause);
   }
+}
+
+/** The cache has a child that this process has just started. Any later change that matters to the parent comes with a nudge. */
+async function findStarted(kin: Kin, id: string): Promise<SagaState> {
+  const { state } = kin.peek(id);
+  return state.status === 'absent' ? kin.load(id) : state;
 }
 
 function planOf(kin: Kin, { holds }: Parent): Plan {

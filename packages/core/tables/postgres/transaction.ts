@@ -85,7 +85,8 @@ export class PostgresTransaction<Db> implements TableTransaction<Db> {
   ): Promise<Result> {
     this.#calls += 1;
     const rollback = this.#purpose === 'read' || this.#calls <= CALLS_WITH_ROLLBACK ? this.#rollback : undefined;
-    await this.#enter(tenant ?? '', rollback).catch(rethrow);
+    const hasEntered = this.#calls === 1 && this.#entered === (tenant ?? '');
+    if (!hasEntered) await this.#enter(tenant ?? '', rollback).catch(rethrow);
     const call = new UserCall(through(this.#held), {
       rollback,
       decidesConflicts: this.#purpose === 'step',
@@ -125,7 +126,6 @@ export class PostgresTransaction<Db> implements TableTransaction<Db> {
   }
 
   async #enter(tenant: string, rollback: StatementRollback | undefined): Promise<void> {
-    if (this.#calls === 1 && tenant === this.#entered) return;
     if (this.#calls === 2 && this.#purpose !== 'read') {
       this.#deferral = await readDeferral(this.connection);
       if (this.#deferral) await this.#held.query(this.#deferral);
