@@ -33,7 +33,7 @@ export const retentionBugs: Mutant[] = [
     'rebuild-without-history',
     'a rebuild reads only the log, and lacks the events of open aggregates',
     'core/views/rebuild/build.ts',
-    ['this.#history?.read(ranges, BATCH_SIZE) ??', ''],
+    ['this.#history?.read(ranges, BUILD_BATCH_SIZE) ??', ''],
   ),
   bug(
     'half-a-row-returns',

@@ -31,9 +31,10 @@ export class Batch<Item> {
     return this.#items.length >= this.#limit || this.#bytes >= PAGE_BYTES;
   }
 
-  add(item: Item): void {
+  /** @param bytes the item's size, if the caller has a quicker estimate. */
+  add(item: Item, bytes = sizeOf(item)): void {
     this.#items.push(item);
-    this.#bytes += sizeOf(item);
+    this.#bytes += bytes;
   }
 
   /** Returns the items, and begins the next batch. */

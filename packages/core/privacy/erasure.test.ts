@@ -83,8 +83,25 @@ test("an export has the person's rows without the personal fields of others", as
   const ride = { rideId: 'r1', riderId: 'eve', name: 'Eve Arden', driverId: 'fay', address: 'Elm Street' };
   const { after } = await send('POST /rides', ride);
   expect(await send(`GET /views/rides.trips/rows?after=${after}`)).toEqual({ items: [ride] });
+  await send(`GET /views/rides.logbook/rows?after=${after}`);
   const { views } = JSON.parse((await bed.run('personal-data export eve')).text);
-  expect(views).toEqual({ 'rides.trips': [{ ...ride, address: '[erased]' }] });
+  const own = [{ ...ride, address: '[erased]' }];
+  expect(views).toEqual({ 'rides.trips': own, 'rides.logbook': own });
+});
+
+test('the entries of a view that appends are sealed, and each is erased with its own person', async () => {
+  const ride = { rideId: 'r8', riderId: 'ned', name: 'Ned Kelly', driverId: 'oz', address: 'Bush Road' };
+  const other = { ...ride, rideId: 'r9', riderId: 'pam', name: 'Pam Grier' };
+  const tokens = [(await send('POST /rides', ride)).after, (await send('POST /rides', other)).after];
+  const list = async () => {
+    const { items } = await send(`GET /views/rides.logbook/rows?driverId=oz&after=${tokens.join()}`);
+    return new Set(items);
+  };
+  expect(await list()).toEqual(new Set([ride, other]));
+  expect(await bed.dump('Ned Kelly|Bush Road')).toEqual([]);
+  expect(await erase('ned')).toEqual(says(0, /^ned was erased/));
+  expect((await bed.run('projections rebuild rides.logbook')).code).toBe(0);
+  expect(await list()).toEqual(new Set([{ ...ride, name: '[erased]' }, other]));
 });
 
 test('a view parks the event whose value it would put under another subject, so the erasure is whole', async () => {

@@ -20,7 +20,7 @@ export function checkDefinition(name: string, definition: AnyDefinition): void {
     findFaultOfFold(definition ?? {}) ??
     findFaultOfKey(definition) ??
     findFaultOfRow(definition) ??
-    findFaultOfBy(definition) ??
+    findFaultOfFilters(definition) ??
     findFaultOfIndexes(definition, RESERVED_FIELDS) ??
     findFaultOfDurations(definition) ??
     findFaultOfReplaces(definition);
@@ -69,6 +69,18 @@ function findFaultOfRow({ row, sql }: AnyDefinition): string | undefined {
   } catch (error) {
     return `stores its rows as JSON, so its schema may describe JSON only: ${(error as Error).message}`;
   }
+}
+
+/** The filters of a view are its `by`, or its key if it appends. */
+function findFaultOfFilters(definition: AnyDefinition): string | undefined {
+  const { appends = false, key, row } = definition;
+  if (typeof appends !== 'boolean') return 'needs true or false as "appends"';
+  if (!appends) return findFaultOfBy(definition);
+  if (typeof key !== 'string' || !Object.hasOwn(row.shape, key))
+    return 'appends, so its key must be the name of a field that its events and its row have';
+  const unusable = (['by', 'sort', 'search', 'totals', 'durations', 'sql'] as const).find((each) => definition[each]);
+  if (unusable) return `appends, so it is read by its key alone, and can have no "${unusable}"`;
+  return findFaultOfBy({ ...definition, by: [key] });
 }
 
 function findFaultOfBy({ row, by = [] }: AnyDefinition): string | undefined {

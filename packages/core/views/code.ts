@@ -4,12 +4,12 @@ import type { RunningView } from './running-view.ts';
 
 /** Collects all that decides a view's rows. */
 export function codeOf({ view, service }: Pick<RunningView, 'view' | 'service'>): DeclaredCode {
-  const { handlers, key, events, personal } = view.fold;
+  const { handlers, key, appendsTo, events, personal } = view.fold;
   return {
     revision: view.revision,
     ingredients: [
       ...ingredientsOfHandlers(handlers, [key, ...Object.keys(view.row.shape)]),
-      ingredientOfOption('key', key),
+      ingredientOfOption('key', appendsTo === undefined ? key : { appendsTo }),
       ingredientOfOption('set of personal fields', personal.map(({ name }) => name).sort()),
     ],
     ownEvents: ownEventsAmong(events, service),

@@ -26,10 +26,10 @@ export type RowsWithCopies = z.infer<typeof answerSchema>;
 
 /** Creates the route by which an erasure finds the rows that have a person's values under the key of somebody else. */
 export function copiesRoute({ name, fold }: View, service: string, reader: ViewReader): Route {
-  const findRow = (key: string) =>
-    reader.get(key).catch((error: unknown) => {
+  const someRow = (key: string, test: (row: object) => boolean) =>
+    hasRow({ fold, reader }, key, test).catch((error: unknown) => {
       // A view that is not built yet has no rows, and its build makes no copies.
-      if (viewErrors.is(error, 'view-rebuilding')) return undefined;
+      if (viewErrors.is(error, 'view-rebuilding')) return false;
       throw error;
     });
   return defineRoute({
@@ -52,12 +52,34 @@ export function copiesRoute({ name, fold }: View, service: string, reader: ViewR
         const step = unlessThrown(() => fold.stepOf(event));
         if (!step) continue;
         const { key } = splitKey(step.key);
-        const row = await findRow(key);
-        if (row && hasText(fold, row, { subject: body.subject, event }) && isRefused(fold, step, row)) keys.add(key);
+        const isCopy = (row: object) =>
+          hasText(fold, row, { subject: body.subject, event }) && isRefused(fold, step, row);
+        // An event that the fold accepts without a row has made no entry with a copy.
+        if (fold.appendsTo !== undefined && !isRefused(fold, step)) continue;
+        if (await someRow(key, isCopy)) keys.add(key);
       }
       return { status: 200, body: { keys: [...keys] } };
     },
   });
+}
+
+/** Whether the row of a key, or one of its entries, passes a test. */
+async function hasRow(
+  { fold, reader }: { fold: Fold; reader: ViewReader },
+  key: string,
+  test: (row: object) => boolean,
+): Promise<boolean> {
+  if (fold.appendsTo === undefined) {
+    const row = await reader.get(key);
+    return row !== undefined && test(row);
+  }
+  let cursor: string | undefined;
+  do {
+    const page = await reader.list({ where: { [fold.appendsTo]: key }, cursor });
+    if (page.items.some(test)) return true;
+    cursor = page.nextCursor;
+  } while (cursor);
+  return false;
 }
 
 /** Whether a row has a personal text of an event outside of the fields that are the person's own. */
@@ -69,8 +91,8 @@ function hasText(fold: Fold, row: object, { subject, event }: { subject: string;
 }
 
 /** Tells a copy from a text that two people happen to share: the fold refuses only the event that makes a copy. */
-function isRefused(fold: Fold, step: Step, row: object): boolean {
-  return [undefined, fold.blank(JSON.stringify(row))].some((before) => {
+function isRefused(fold: Fold, step: Step, row?: object): boolean {
+  return [undefined, row && fold.blank(JSON.stringify(row))].some((before) => {
     try {
       step.apply(before);
       return false;

@@ -70,10 +70,14 @@ export function declareTotals(view: View, grouping: Grouping): View['totals'][st
   return totals;
 }
 
-function findKeyParam({ name, by, keyField, row }: View, { path, params }: RouteSpec): string | undefined {
+function findKeyParam({ name, by, keyField, row, fold }: View, { path, params }: RouteSpec): string | undefined {
   const repeated = findRepeated(params);
   if (repeated) refuseDeclaration(`GET ${path} has the parameter ${repeated} twice`);
   const keys = params.filter((param) => param === keyField || !by.includes(param));
+  if (fold.appendsTo !== undefined && keys.length > 0)
+    refuseDeclaration(
+      `GET ${path} has ${keys[0]}, but the view ${name} appends, and is read by ${fold.appendsTo} alone`,
+    );
   const mayBeKey = (param: string) =>
     param === keyField || (path.endsWith(`{${param}}`) && (keyField === undefined || !Object.hasOwn(row.shape, param)));
   const stray = keys.find((param) => !mayBeKey(param)) ?? keys[1];

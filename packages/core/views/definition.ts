@@ -95,6 +95,7 @@ export interface ViewDefinition<
   Sort = never,
   Search = never,
   Totals = Record<never, never>,
+  Appends = boolean,
 > extends Renamable {
   /** The contracts whose events the view folds. */
   from: readonly C[];
@@ -102,6 +103,11 @@ export interface ViewDefinition<
   row: Schema;
   /** Chooses the row that an event changes. */
   key: NoInfer<KeyOf<DataNamed<C, Name>>>;
+  /**
+   * Makes each event add an entry under its key, in the place of changing a row. A handler then gets no row, and returns the entry.
+   * `key` must name a field of the events and of `row`, and is the only filter of lists.
+   */
+  appends?: Appends;
   /** Fields of the row that lists can be filtered by. Each has an index. */
   by?: readonly By[];
   /** Fields that lists can be sorted by, in both directions, and limited to a range of. */
@@ -134,6 +140,7 @@ export interface AnyDefinition extends Renamable {
   from: readonly Contract[];
   row: z.ZodObject;
   key: string | ((data: never, event: ViewedEvent) => unknown);
+  appends?: boolean;
   by?: readonly string[];
   sort?: readonly string[];
   search?: readonly string[];

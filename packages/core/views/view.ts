@@ -18,7 +18,7 @@ import type {
   TotalsOf,
   ViewDefinition,
 } from './definition.ts';
-import { createFold } from './fold/fold.ts';
+import { createFold, type Fold } from './fold/fold.ts';
 import { indexesOf } from './indexes/indexes.ts';
 import { columnsOf } from './indexes/kinds.ts';
 import { viewOutline } from './outline.ts';
@@ -30,6 +30,7 @@ const OPTIONS: KnownOptions<AnyDefinition> = {
   from: 'plain',
   row: 'plain',
   key: 'plain',
+  appends: 'plain',
   by: 'plain',
   sort: 'plain',
   search: 'plain',
@@ -66,13 +67,15 @@ export function view<
   Search extends TextField<z.output<Schema>> = never,
   const Totals extends TotalsOf<z.output<Schema>> = Record<never, never>,
   Key extends string = never,
+  Appends extends boolean = false,
 >(
   name: string,
-  definition: ViewDefinition<C, Schema, Name, By, Sort, Search, Totals> & { key: Key | object },
-): View<z.output<Schema>, By, { sort: Sort; search: Search; totals: Totals }> & ViewTypes<z.output<Schema>, By, Key>;
+  definition: ViewDefinition<C, Schema, Name, By, Sort, Search, Totals, Appends> & { key: Key | object },
+): View<z.output<Schema>, Appends extends true ? Key : By, { sort: Sort; search: Search; totals: Totals }> &
+  ViewTypes<z.output<Schema>, Appends extends true ? Key : By, Appends extends true ? never : Key>;
 export function view(name: string, definition: AnyDefinition): View {
   checkDefinition(name, definition);
-  const { row, key, by = [], version = 1, revision = 0, durations = {}, replaces } = definition;
+  const { row, version = 1, revision = 0, durations = {}, replaces } = definition;
   const doubts = [
     ...reviewOptions(`the view ${name}`, definition, OPTIONS),
     ...Object.values(definition.totals ?? {}).flatMap((each) =>
@@ -94,8 +97,7 @@ export function view(name: string, definition: AnyDefinition): View {
     revision,
     declaredAt: new Error(`the view ${name} is declared here`),
     row: withoutConversions(row) as z.ZodObject,
-    keyField: typeof key === 'string' ? key : undefined,
-    by,
+    ...lookupsOf(definition, fold),
     indexes,
     columns: definition.sql ? columnsOf(row, Object.keys(row.shape).filter(isPlain)) : undefined,
     totals,
@@ -105,7 +107,7 @@ export function view(name: string, definition: AnyDefinition): View {
     evolve(before, event) {
       const step = fold.stepOf(event);
       if (!step) return before;
-      const after = step.apply(before && JSON.stringify(before));
+      const after = step.apply(fold.appendsTo === undefined ? before && JSON.stringify(before) : undefined);
       return after === undefined ? undefined : (JSON.parse(after) as AnyRow);
     },
     folds: fold.folds,
@@ -124,4 +126,10 @@ export function view(name: string, definition: AnyDefinition): View {
   };
   for (const grouping of indexes.totals) totals[grouping.name] = declareTotals(declared, grouping);
   return declared;
+}
+
+/** The key of a view that appends names no single row, so it is the view's filter. */
+function lookupsOf({ key, by = [] }: AnyDefinition, { appendsTo }: Fold): Pick<View, 'keyField' | 'by'> {
+  if (appendsTo !== undefined) return { keyField: undefined, by: [appendsTo] };
+  return { keyField: typeof key === 'string' ? key : undefined, by };
 }

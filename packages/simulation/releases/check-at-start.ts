@@ -3,6 +3,7 @@ import type { DeclaredService } from '@tradewind/core/services/service.ts';
 import { splitKey } from '@tradewind/core/views/fold/scope.ts';
 import { viewStore } from '@tradewind/core/views/store/declared-port.ts';
 import type { DurableViews } from '@tradewind/core/views/store/memory/store.ts';
+import { unpack } from '@tradewind/core/views/store/packs.ts';
 import type { StoredCatalogue } from '@tradewind/core/views/store/port.ts';
 import type { DurableState } from '@tradewind/event-store/memory/durable.ts';
 import { checkStoredData, type StoredData } from '@tradewind/host/stored-data.ts';
@@ -55,7 +56,7 @@ function listLiveRows(views: DurableViews | undefined): SampledView[] {
       if (live === undefined) return [];
       const rows = [...(views?.generations.get(live)?.rows ?? [])].map(([key, { row }]) => ({
         key: splitKey(key).key,
-        row: JSON.parse(row) as Record<string, unknown>,
+        row: JSON.parse(unpack(row)[0] ?? row) as Record<string, unknown>,
       }));
       return [{ view, version, rows }];
     }),

@@ -6542,13 +6542,18 @@ declare module 'tradewind/internal/core/views/definition.ts' {
    * literal such as 'pending' from widening to string.
    */
   type HandlerOf<Schema, Data> = [Schema] extends [import('tradewind/internal/schema.ts').Schema] ? RowHandler<z.output<Schema>, Data> : never;
-  export interface ViewDefinition<C extends Contract, Schema extends import('tradewind/internal/schema.ts').ObjectSchema, Name extends string, By, Sort = never, Search = never, Totals = Record<never, never>> extends Renamable {
+  export interface ViewDefinition<C extends Contract, Schema extends import('tradewind/internal/schema.ts').ObjectSchema, Name extends string, By, Sort = never, Search = never, Totals = Record<never, never>, Appends = boolean> extends Renamable {
     /** The contracts whose events the view folds. */
     from: readonly C[];
     /** The schema of a row. Rows are stored as JSON. */
     row: Schema;
     /** Chooses the row that an event changes. */
     key: NoInfer<KeyOf<DataNamed<C, Name>>>;
+    /**
+     * Makes each event add an entry under its key, in the place of changing a row. A handler then gets no row, and returns the entry.
+     * `key` must name a field of the events and of `row`, and is the only filter of lists.
+     */
+    appends?: Appends;
     /** Fields of the row that lists can be filtered by. Each has an index. */
     by?: readonly By[];
     /** Fields that lists can be sorted by, in both directions, and limited to a range of. */
@@ -6582,6 +6587,7 @@ declare module 'tradewind/internal/core/views/definition.ts' {
     from: readonly Contract[];
     row: z.ZodObject;
     key: string | ((data: never, event: ViewedEvent) => unknown);
+    appends?: boolean;
     by?: readonly string[];
     sort?: readonly string[];
     search?: readonly string[];
@@ -6636,6 +6642,8 @@ declare module 'tradewind/internal/core/views/fold/step.ts' {
       handle: AnyDefinition['on'][string];
     }[];
     readonly key: AnyDefinition['key'];
+    /** For a view that appends, the field that is its key. Each step then makes an entry out of no row. */
+    readonly appendsTo: string | undefined;
     readonly folds?: Folds;
     /** The topics that carry the view's events, and the notices with which its rows expire. */
     readonly topics: readonly string[];
@@ -6707,13 +6715,13 @@ declare module 'tradewind/internal/core/views/view.ts' {
    * Declares a view: rows that are folded from events, and that `get` shows by key or as a list.
    * @throws CodedError `declaration-invalid`
    */
-  export function view<C extends Contract, Schema extends import('tradewind/internal/schema.ts').ObjectSchema, Name extends EventName<C>, By extends LookupField<z.output<Schema>> = never, Sort extends SortField<z.output<Schema>> = never, Search extends TextField<z.output<Schema>> = never, const Totals extends TotalsOf<z.output<Schema>> = Record<never, never>, Key extends string = never>(name: string, definition: ViewDefinition<C, Schema, Name, By, Sort, Search, Totals> & {
+  export function view<C extends Contract, Schema extends import('tradewind/internal/schema.ts').ObjectSchema, Name extends EventName<C>, By extends LookupField<z.output<Schema>> = never, Sort extends SortField<z.output<Schema>> = never, Search extends TextField<z.output<Schema>> = never, const Totals extends TotalsOf<z.output<Schema>> = Record<never, never>, Key extends string = never, Appends extends boolean = false>(name: string, definition: ViewDefinition<C, Schema, Name, By, Sort, Search, Totals, Appends> & {
     key: Key | object;
-  }): View<z.output<Schema>, By, {
+  }): View<z.output<Schema>, Appends extends true ? Key : By, {
     sort: Sort;
     search: Search;
     totals: Totals;
-  }> & ViewTypes<z.output<Schema>, By, Key>;
+  }> & ViewTypes<z.output<Schema>, Appends extends true ? Key : By, Appends extends true ? never : Key>;
 }
 
 declare module 'tradewind/internal/core/webhooks/verification.ts' {

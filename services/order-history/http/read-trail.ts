@@ -35,6 +35,7 @@ export async function readTrail(
     (await unlessBehind(use(auditTrail).list({ ...all, until: isLevel, deadline }))) ??
     (await unlessBehind(use(auditTrail).list({ ...all, until: hasMinVersion }))) ??
     refuseBehind(minVersion);
-  const missing = ahead.filter((event) => !items.some(({ id }) => id === event.id));
-  return [...items, ...missing.flatMap((event) => auditTrail.evolve(undefined, event) ?? [])];
+  const entries = [...ahead.flatMap((event) => auditTrail.evolve(undefined, event) ?? []), ...items];
+  // The view may have got the events of `ahead` meanwhile, so each event is taken once.
+  return [...new Map(entries.map((entry) => [entry.id, entry])).values()];
 }

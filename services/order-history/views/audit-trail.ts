@@ -9,14 +9,16 @@ import { summarize, toldEvents, type ToldData } from '../domain/summary.ts';
 import { releasedAuditTrail } from './released-tables.ts';
 
 /**
- * A row for each event of an order, in any service. No row changes once it is written, so a saga that resends its step for
- * hours costs no more for each event than any other.
+ * An entry for each event of an order, in any service. The view only appends, so a saga that resends its step for hours costs
+ * no more for each event than any other.
  */
 export const auditTrail = view('audit-trail', {
   from: [orders, customers, inventory, payments],
   row: auditEntry,
-  key: ({ orderId }, { stream, version }) => `${orderId}/${kindOf(stream)}/${version}`,
-  by: ['orderId'],
+  key: 'orderId',
+  appends: true,
+  // Revision 0 has stored a row for each event, by `orderId`. Those rows are read as entries.
+  revision: 1,
   replaces: releasedAuditTrail,
   on: toldEvents(toEntry),
 });

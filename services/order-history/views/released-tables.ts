@@ -2,6 +2,9 @@ import { streamKinds } from '../domain/audit-entry.ts';
 
 // Releases up to 0.8.0 kept the read model in the schema `live`. The views begin with its rows, since the log may lack old orders.
 
+/** The service that has each of `streamKinds`. */
+const SERVICES_OF_KINDS = ['orders', 'orders', 'customers', 'inventory', 'payments', 'orders'];
+
 const common = {
   table: 'live.orders',
   group: 'order-history',
@@ -27,6 +30,17 @@ export const releasedOrders = {
 /** An entry without `stated` has a guess as its actor. A customer who was only guessed is `unknown`. */
 export const releasedAuditTrail = {
   ...common,
+  // The view knows a duplicate only by its stream, so each stream that has an entry is listed.
+  streams: `
+    select service, stream, max(version) as version from (
+      ${common.streams}
+      union all
+      select ('{${SERVICES_OF_KINDS.join()}}'::text[])[audit.kind + 1],
+        named.kind || '-' || case named.kind when 'customer' then customer_id else order_id end, entry.version
+      from live.audit left join live.orders using (order_id),
+        lateral (select ('{${streamKinds.join()}}'::text[])[audit.kind + 1]) as named(kind),
+        json_to_recordset(entries) as entry(version int)
+    ) as known where stream is not null group by service, stream`,
   rows: `
     select concat_ws('/', order_id, named.kind, entry.version) as key, json_build_object(
       'orderId', order_id, 'kind', named.kind, 'version', entry.version, 'time', ${toInstant('at')},

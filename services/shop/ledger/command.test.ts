@@ -102,7 +102,7 @@ test('books that hold with nothing in flight end with 0', async () => {
       `delete from events where ${selectAttribute('correlationid')} = 'o-flying'; delete from answers where key = 'o-flying'`,
     );
   await execute(written.databases.brokers, `delete from log.records where message like '%o-flying%'`);
-  await execute(written.databases.order_history, `delete from views.rows where key like 'o-flying%'`);
+  await execute(written.databases.order_history, `delete from views.rows where key like '%o-flying%'`);
   expect(await check()).toMatchObject({ code: 0, out: expect.stringMatching(/The ledger holds\.$/) });
 });
 

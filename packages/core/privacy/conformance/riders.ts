@@ -47,6 +47,7 @@ const services = [
     }),
     aggregate(rides, 'parcel', { id: 'parcelId', ...stateless, decide: { Pack: rides.Packed } }),
     view('trips', { from: [rides], row: ride, key: 'rideId', on: { Ridden: (_, data) => data } }),
+    view('logbook', { from: [rides], row: ride, key: 'driverId', appends: true, on: { Ridden: (_, data) => data } }),
     post('/hails', rides.Hail),
     post('/riders', rides.Join),
     post('/rides', rides.Ride),

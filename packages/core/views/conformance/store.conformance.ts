@@ -1,6 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { scopedKey } from '../fold/scope.ts';
 import type { Changes, Snapshot, StoredRow, ViewStore } from '../store/port.ts';
+import { digests, entries } from './entries.conformance.ts';
+import type { SetUp } from './set-up.ts';
 
 const topic = 'tradewind.rooms';
 const nothing: Changes = { positions: [], streams: [], rows: [] };
@@ -37,17 +39,10 @@ export function viewStoreConformance(adapter: string, open: () => ViewStore): vo
     describe('commits', () => commits(setUp));
     describe('reads', () => reads(setUp));
     describe('scopes', () => scopes(setUp));
+    describe('entries', () => entries(setUp));
+    describe('digests', () => digests(setUp));
   });
 }
-
-type SetUp = () => Promise<{
-  store: ViewStore;
-  of: { view: string; version: number };
-  live: string;
-  candidate: string;
-  commit(changes: Partial<Changes>, generation?: string): Promise<string>;
-  keys(terms: string[], afterKey?: string, limit?: number): Promise<string[] | undefined>;
-}>;
 
 function catalogues(setUp: SetUp): void {
   test('a catalogue is stored only at the revision that was read, for each version apart', async () => {
@@ -95,6 +90,13 @@ function catalogues(setUp: SetUp): void {
 }
 
 function commits(setUp: SetUp): void {
+  test('a stream that was stored at version 0 is like a new one', async () => {
+    const { store, of, commit } = await setUp();
+    await commit({ streams: [{ key: 's', before: 0, after: 0 }] });
+    const begin = () => commit({ streams: [{ key: 's', before: 0, after: 2 }] });
+    expect([await begin(), await begin(), await store.streamVersion(of, 's')]).toEqual(['committed', 'conflict', 2]);
+  });
+
   test.each<[string, Partial<Changes>, string]>([
     ['a position that has moved', { positions: [move(0, 9)] }, 'overtaken'],
     ['a position that was never reached', { positions: [move(4, 9, 1)] }, 'overtaken'],

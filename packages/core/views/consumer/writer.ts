@@ -3,6 +3,7 @@ import type { KeyedQueue } from '@tradewind/chassis/keyed-queue.ts';
 import type { LogRecord } from '@tradewind/log/port.ts';
 import type { Personal } from '../../privacy/personal-data.ts';
 import { isHistory } from '../../retention/history.ts';
+import { toEntryChanges } from '../appending/terms.ts';
 import type { View } from '../declared-view.ts';
 import type { FindRecord } from '../durations.ts';
 import { viewErrors } from '../errors.ts';
@@ -14,6 +15,7 @@ import { bytesOfRows, partitionName, type Changes, type Position, type Target, t
 import type { CheckTenants } from './deleted-tenants.ts';
 import { foldSealed } from './fold-sealed.ts';
 import { concealKept, withOvertakers } from './kept-events.ts';
+import { Lookahead, type FoldedAhead } from './lookahead.ts';
 import { checksAll, WriterMemory, type Names } from './memory.ts';
 
 /** The most attempts to commit a batch whose rows other processes keep changing. */
@@ -28,11 +30,15 @@ class TooLarge extends Error {}
 type TopicPartition = Pick<Position, 'topic' | 'partition'>;
 
 type LeavesOut = (record: LogRecord) => boolean;
+type Committed = Partial<Pick<Folded, 'rows' | 'streams' | 'kept' | 'entries'>>;
 type Written = Pick<Folded, 'count' | 'error'>;
 
 interface Batch {
   records: LogRecord[];
   intents: (Intent | undefined)[];
+  /** The keys that the batch changes. */
+  keys: string[];
+  /** What must be loaded to fold the batch. */
   wanted: Names;
 }
 
@@ -59,6 +65,8 @@ export class GenerationWriter {
   readonly #target: Target;
   readonly #positions: Map<string, number>;
   readonly #memory: WriterMemory | undefined;
+  readonly #lookahead = new Lookahead<Batch>();
+  #hasSplit = false;
 
   static async open(parts: WriterParts, target: Target): Promise<GenerationWriter> {
     return new GenerationWriter(parts, target, await parts.store.positions(target.generation));
@@ -70,6 +78,11 @@ export class GenerationWriter {
     // A fold of personal data may create keys, so it must not run on a guess.
     this.#memory = target.isLive && !parts.personal ? new WriterMemory() : undefined;
     this.#positions = new Map(positions.map((each) => [partitionName(each), each.next]));
+  }
+
+  /** Whether a batch has been too large for one commit. */
+  get hasSplit(): boolean {
+    return this.#hasSplit;
   }
 
   /** Returns the next offset to fold in a partition. */
@@ -99,6 +112,7 @@ export class GenerationWriter {
     } catch (error) {
       if (!(error instanceof TooLarge)) throw error;
     }
+    this.#hasSplit = true;
     const half = Math.ceil(records.length / 2);
     const first = await this.write(records.slice(0, half), leavesOut);
     if (first.count < half) return first;
@@ -106,14 +120,43 @@ export class GenerationWriter {
     return { ...second, count: half + second.count };
   }
 
+  /**
+   * Folds the records of the next `write` while an earlier one commits. It stores nothing, and is only for a generation's sole writer.
+   * @param earlier the running write, if there is one.
+   */
+  async foldAhead(records: LogRecord[], earlier: Promise<unknown> | undefined): Promise<void> {
+    // A fold of personal data may create keys, so it must not run on a guess.
+    if (this.#parts.personal) return;
+    const batch = this.#toBatch(records);
+    if (!this.#lookahead.isOpen) await earlier;
+    const fold = async (known: Known) => foldIntents(batch.intents, await this.#withOvertakers(batch, known));
+    try {
+      await this.#lookahead.fold(batch, () => this.#load(batch, batch.wanted), fold);
+    } catch (error) {
+      if (!(error instanceof TooLarge)) throw error;
+    }
+  }
+
+  #toBatch(records: LogRecord[], leavesOut?: LeavesOut): Batch {
+    const { fold } = this.#parts.view;
+    const intents = records.map((record) => (leavesOut?.(record) ? undefined : intentOf(fold, record)));
+    const names = namesOf(intents);
+    return {
+      records,
+      intents,
+      keys: names.keys,
+      wanted: fold.appendsTo === undefined ? names : { ...names, keys: [] },
+    };
+  }
+
   #writeAtOnce(records: LogRecord[], leavesOut: LeavesOut | undefined): Promise<Written> {
     const { view, turns, personal } = this.#parts;
-    const intents = records.map((record) => (leavesOut?.(record) ? undefined : intentOf(view.fold, record)));
-    const wanted = namesOf(intents);
-    const batch = { records, intents, wanted };
-    return turns.run(wanted.keys, async () => {
-      const guessed = await this.#writeOnGuess(batch);
-      if (guessed) return guessed;
+    const ahead = leavesOut && records.some(leavesOut) ? undefined : this.#lookahead.take(records);
+    const batch = ahead?.batch ?? this.#toBatch(records, leavesOut);
+    const { intents, wanted } = batch;
+    return turns.run(batch.keys, async () => {
+      const early = ahead ? await this.#writeFoldedAhead(ahead) : await this.#writeOnGuess(batch);
+      if (early) return early;
       for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
         const stored = await this.#withOvertakers(batch, await this.#load(batch, wanted));
         const folded = personal ? await foldSealed(intents, stored, view.fold, personal) : foldIntents(intents, stored);
@@ -134,15 +177,20 @@ export class GenerationWriter {
 
   /** Deletes rows by their scoped keys, in a generation that is not live. */
   async remove(keys: string[]): Promise<void> {
-    const stored = await this.#parts.store.load(this.#target.generation, { keys, streams: [] });
-    const rows = new BatchRows(stored, false);
+    if (!(await this.#commit([], await this.#toRemoval(keys)))) throw viewErrors.error('view-overtaken');
+  }
+
+  async #toRemoval(keys: string[]): Promise<Committed> {
+    const { view, store } = this.#parts;
+    if (view.fold.appendsTo !== undefined) return { entries: { cleared: keys, added: [] } };
+    const rows = new BatchRows(await store.load(this.#target.generation, { keys, streams: [] }), false);
     for (const key of keys) rows.remove(key);
-    if (!(await this.#commit([], { ...rows.toChanges(), streams: [] }))) throw viewErrors.error('view-overtaken');
+    return rows.toChanges();
   }
 
   /** Moves a position without folding anything. */
   async skipTo(position: Position): Promise<void> {
-    await this.#commit([position], { rows: [], streams: [], kept: [] });
+    await this.#commit([position], {});
   }
 
   async #load({ records }: Batch, names: Names): Promise<Known> {
@@ -154,6 +202,15 @@ export class GenerationWriter {
 
   #withOvertakers({ intents }: Batch, known: Known): Promise<Known> {
     return withOvertakers(this.#parts, this.#target.generation, intents, known);
+  }
+
+  /** @returns undefined if the commit was refused */
+  async #writeFoldedAhead({ batch, known, folded }: FoldedAhead<Batch>): Promise<Folded | undefined> {
+    try {
+      return (await this.#commitFolded(batch, known, folded)) ? folded : undefined;
+    } finally {
+      this.#lookahead.end();
+    }
   }
 
   /** @returns undefined if nothing was committed, since there is no guess, or it was wrong */
@@ -171,10 +228,7 @@ export class GenerationWriter {
   }
 
   async #commitFolded({ records, intents, wanted }: Batch, before: Known, folded: Folded): Promise<boolean> {
-    const reached = records
-      .slice(0, folded.count)
-      .filter((record) => !isHistory(record))
-      .map((record) => ({ ...record, next: record.offset + 1 }));
+    const reached = positionsAfter(records.slice(0, folded.count));
     if (this.#parts.checkTenants) await this.#parts.checkTenants(records);
     if (!(await this.#commit(reached, folded))) return false;
     this.#memory?.keep(wanted, before, folded);
@@ -186,30 +240,34 @@ export class GenerationWriter {
    * Commits a folded batch.
    * @returns false if a row, a stream or a key's kept events have changed since it was loaded
    */
-  async #commit(
-    reached: Position[],
-    { rows, streams, kept }: Pick<Folded, 'rows' | 'streams' | 'kept'>,
-  ): Promise<boolean> {
+  async #commit(reached: Position[], committed: Committed): Promise<boolean> {
     const { view, store } = this.#parts;
-    const lasts = new Map(reached.map((each) => [partitionName(each), each]));
-    const changes: Changes = {
-      positions: [...lasts.values()].map(({ topic, partition, next }) => {
-        const from = this.positionOf({ topic, partition });
-        return { topic, partition, from, next: Math.max(from, next) };
-      }),
-      streams,
-      rows: rows.map((each) => ({ ...each, terms: each.after === undefined ? [] : allTermsOf(each.after, view) })),
-      totals: totalChangesOf(rows, view.indexes.totals),
-      kept: kept.length > 0 ? await concealKept(this.#parts, kept) : [],
-    };
-    if (rows.length > 1 && changes.rows.reduce((sum, { terms }) => sum + terms.length, 0) > MAX_TERMS)
+    const changes = this.#toChanges(reached, committed);
+    if (committed.kept?.length) changes.kept = await concealKept(this.#parts, committed.kept);
+    if (changes.rows.length > 1 && changes.rows.reduce((sum, { terms }) => sum + terms.length, 0) > MAX_TERMS)
       throw new TooLarge();
     const result = await store.commit({ view: view.storedAs, version: view.version, ...this.#target }, changes);
     if (result === 'conflict') return false;
     if (result !== 'committed')
       throw viewErrors.error('view-overtaken', `generation ${this.#target.generation}: ${result}`);
     for (const each of changes.positions) this.#positions.set(partitionName(each), each.next);
+    this.#lookahead.noteCommit(committed);
     return true;
+  }
+
+  #toChanges(reached: Position[], { rows = [], streams = [], entries }: Committed): Changes {
+    const { view } = this.#parts;
+    return {
+      positions: reached.map(({ topic, partition, next }) => {
+        const from = this.positionOf({ topic, partition });
+        return { topic, partition, from, next: Math.max(from, next) };
+      }),
+      streams,
+      rows: rows.map((each) => ({ ...each, terms: each.after === undefined ? [] : allTermsOf(each.after, view) })),
+      totals: totalChangesOf(rows, view.indexes.totals),
+      kept: [],
+      entries: entries && toEntryChanges(view.fold.appendsTo ?? '', entries),
+    };
   }
 }
 
@@ -222,8 +280,22 @@ function join(one: Known, other: Known): Known {
 }
 
 function namesOf(intents: (Intent | undefined)[]): Names {
-  return {
-    keys: [...new Set(intents.flatMap(keysOfIntent))],
-    streams: [...new Set(intents.flatMap((each) => (each ? [each.stream, ...(each.expired?.streams ?? [])] : [])))],
-  };
+  const keys = new Set<string>();
+  const streams = new Set<string>();
+  for (const intent of intents) {
+    if (!intent) continue;
+    for (const key of keysOfIntent(intent)) keys.add(key);
+    streams.add(intent.stream);
+    intent.expired?.streams.forEach((stream) => streams.add(stream));
+  }
+  return { keys: [...keys], streams: [...streams] };
+}
+
+/** Returns the position after the last of these records in each partition. */
+function positionsAfter(records: LogRecord[]): Position[] {
+  const lasts = new Map<string, Map<number, number>>();
+  for (const record of records)
+    if (!isHistory(record))
+      lasts.getOrInsertComputed(record.topic, () => new Map()).set(record.partition, record.offset + 1);
+  return [...lasts].flatMap(([topic, own]) => [...own].map(([partition, next]) => ({ topic, partition, next })));
 }

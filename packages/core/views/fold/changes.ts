@@ -3,6 +3,7 @@ import { tenantOf, unscopedId } from '@tradewind/messages/tenant.ts';
 import type { KeptEvent } from '../../parts/event-times.ts';
 import { expiringOf, idsExpiredBy } from '../../retention/expires-with.ts';
 import { expiryIn } from '../../retention/notice.ts';
+import { BatchEntries, type Appended } from '../appending/batch-entries.ts';
 import { BatchRows, type StoredRows } from './batch-rows.ts';
 import type { Fold, Step } from './fold.ts';
 import type { KeptChange, StepOfEvent } from './kept-events.ts';
@@ -16,6 +17,8 @@ export interface Intent extends StepOfEvent {
   version: number;
   /** The event's effect on its row; undefined if the view skips the event. */
   step: Step | undefined;
+  /** Whether the view appends entries, and so needs no stored row. */
+  appends: boolean;
   /** For a notice of retention: the rows to delete, and the streams whose versions to forget. */
   expired?: { keys: string[]; streams: string[] };
 }
@@ -36,6 +39,7 @@ export interface Folded {
   rows: Change<string | undefined>[];
   streams: Change<number>[];
   kept: KeptChange[];
+  entries: Appended | undefined;
   /** How many of the intents are done. If that is not all of them, the next one failed with `error`. */
   count: number;
   error?: unknown;
@@ -58,14 +62,17 @@ export function streamOf(topic: string, stream: string, tenant: string | undefin
  */
 export function intentOf(fold: Fold, { topic, envelope, at }: KeptEvent): Intent | undefined {
   const event = { topic, envelope, at };
+  const appends = fold.appendsTo !== undefined;
   const streams = streamsExpiredBy(event);
   if (streams.length > 0) {
     const ids = expiringOf(fold.folds).flatMap((kind) => idsExpiredBy(envelope, kind));
     const keys = ids.map((id) => scopedKey(tenantOf(id), unscopedId(id)));
-    return { ...streamVersionOf(event), event, step: undefined, expired: { keys, streams } };
+    return { ...streamVersionOf(event), event, step: undefined, appends, expired: { keys, streams } };
   }
   const step = stepOrFailure(fold, envelope);
-  return step || envelope.streamversion !== undefined ? { ...streamVersionOf(event), event, step } : undefined;
+  if (!step && envelope.streamversion === undefined) return undefined;
+  const { stream, version } = streamVersionOf(event);
+  return { stream, version, event, step, appends };
 }
 
 /** Returns the streams that a notice of retention declares deleted, as `streamOf` names them. */
@@ -103,15 +110,17 @@ export function stepOrFailure(fold: Fold, envelope: LogRecord['envelope']): Step
 /** Folds events in order, each once, up to the first that fails. `known` has their rows and streams, and stays as it is. */
 export function foldIntents(intents: readonly (Intent | undefined)[], known: Known, { opens = true } = {}): Folded {
   const rows = new BatchRows(known, opens);
+  const entries = new BatchEntries();
   const streams = new Map<string, number>();
-  const tally: Omit<Folded, 'rows' | 'streams' | 'kept'> = { count: 0, applied: 0, duplicates: 0 };
-  const take = ({ stream, version, event, step, expired }: Intent): void => {
+  const tally: Omit<Folded, 'rows' | 'streams' | 'kept' | 'entries'> = { count: 0, applied: 0, duplicates: 0 };
+  const take = ({ stream, version, event, step, appends, expired }: Intent): void => {
     if (version <= (streams.get(stream) ?? known.streams.get(stream) ?? 0)) return void (tally.duplicates += 1);
     if (step) {
-      rows.apply({ event, step });
+      if (appends) entries.apply(step);
+      else rows.apply({ event, step });
       tally.applied += 1;
     }
-    expired?.keys.forEach((key) => rows.remove(key));
+    expired?.keys.forEach((key) => (appends ? entries : rows).remove(key));
     expired?.streams.forEach((each) => streams.set(each, 0));
     streams.set(stream, version);
   };
@@ -128,6 +137,7 @@ export function foldIntents(intents: readonly (Intent | undefined)[], known: Kno
   return {
     ...tally,
     ...rows.toChanges(),
+    entries: entries.toChanges(),
     streams: [...streams]
       .map(([key, after]) => ({ key, before: known.streams.get(key) ?? 0, after }))
       .filter(({ before, after }) => before + after > 0),

@@ -31,7 +31,9 @@ export function createFold(view: string, definition: AnyDefinition): Fold {
   return withPersonalData(view, definition.row, createPlainFold(view, definition));
 }
 
-function createPlainFold(view: string, { from, row: schema, key, on, expiresWith }: AnyDefinition): PlainFold {
+function createPlainFold(view: string, definition: AnyDefinition): PlainFold {
+  const { from, row: schema, key, on, expiresWith } = definition;
+  const appendsTo = definition.appends && typeof key === 'string' ? key : undefined;
   const handled = handledEvents(`the view ${view}`, from, on).map((each) => ({
     ...each,
     type: each.event.type,
@@ -55,6 +57,7 @@ function createPlainFold(view: string, { from, row: schema, key, on, expiresWith
     events,
     handlers: handled,
     key,
+    appendsTo,
     folds,
     topics: topicsOfEvents([...events, ...expiringOf(folds)]),
     stepOf(envelope) {
@@ -71,7 +74,11 @@ function createPlainFold(view: string, { from, row: schema, key, on, expiresWith
         apply(before) {
           const fold = (row: unknown) => toJson(refusePromise(found.handle(row as never, data, facts)));
           const after = guarded(subject, () => fold(before === undefined ? undefined : JSON.parse(before)));
-          return after === undefined ? undefined : toRow(subject, () => parseRow(after, before, fold));
+          if (after === undefined) return undefined;
+          const row = toRow(subject, () => parseRow(after, before, fold));
+          if (appendsTo !== undefined && String(row[appendsTo]) !== String(chosen))
+            throw viewErrors.error('view-row-invalid', `${subject}: an entry must have the ${appendsTo} of its event`);
+          return JSON.stringify(row);
         },
         applyOpen:
           checkOpenRow &&
@@ -124,10 +131,10 @@ function toJson(result: unknown): unknown {
   return result === undefined ? undefined : (copyJson(result) ?? null);
 }
 
-function toRow(subject: string, parse: () => z.ZodSafeParseResult<unknown>): string {
+function toRow(subject: string, parse: () => z.ZodSafeParseResult<unknown>): Record<string, unknown> {
   const parsed = guarded(subject, parse);
   if (!parsed.success) throw viewErrors.error('view-row-invalid', `${subject}: ${z.prettifyError(parsed.error)}`);
-  return JSON.stringify(parsed.data);
+  return parsed.data as Record<string, unknown>;
 }
 
 function toKey(subject: string, value: unknown): string {

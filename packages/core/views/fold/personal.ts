@@ -7,7 +7,7 @@ import { viewErrors } from '../errors.ts';
 import type { Fold, Step } from './step.ts';
 import { findForeignValue, type MarkedFold } from './subjects.ts';
 
-export type PlainFold = Pick<Fold, 'events' | 'handlers' | 'key' | 'folds' | 'topics' | 'stepOf'>;
+export type PlainFold = Pick<Fold, 'events' | 'handlers' | 'key' | 'appendsTo' | 'folds' | 'topics' | 'stepOf'>;
 
 /**
  * Makes a fold refuse a row whose key, or a field not marked as personal, depends on personal data: an erasure would

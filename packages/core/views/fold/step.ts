@@ -11,6 +11,8 @@ export interface Fold {
   readonly events: readonly EventType[];
   readonly handlers: readonly { event: EventType; handle: AnyDefinition['on'][string] }[];
   readonly key: AnyDefinition['key'];
+  /** For a view that appends, the field that is its key. Each step then makes an entry out of no row. */
+  readonly appendsTo: string | undefined;
   readonly folds?: Folds;
   /** The topics that carry the view's events, and the notices with which its rows expire. */
   readonly topics: readonly string[];

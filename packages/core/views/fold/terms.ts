@@ -3,6 +3,8 @@ import type { FieldValue } from '../definition.ts';
 
 /** Longer names are replaced by their digest, so that they fit into an entry of a PostgreSQL index. */
 const MAX_NAME_LENGTH = 200;
+/** JSON writes all other characters as they are. */
+const MAY_BE_ESCAPED = /[^ -~]|["\\]/;
 
 /** Returns the index term under which rows with this field value are found. A number and its text are the same term. */
 export function termOf(field: string, value: FieldValue): string {
@@ -23,6 +25,7 @@ export function isFieldValue(value: unknown): value is FieldValue {
 
 /** Maps any text to a short name without NUL. Different texts give different names. */
 export function storableName(text: string): string {
+  if (text.length <= MAX_NAME_LENGTH && !MAY_BE_ESCAPED.test(text)) return text;
   const escaped = JSON.stringify(text).slice(1, -1);
   return escaped.length <= MAX_NAME_LENGTH ? escaped : `\\#${createHash('sha256').update(escaped).digest('base64url')}`;
 }

@@ -4,7 +4,7 @@ import { toOffsets, type ChangeSource } from '../../http/runtime/live/change-sou
 import { dependOn, toLiveRoute } from '../../http/runtime/live/live-route.ts';
 import { intentOf } from '../fold/changes.ts';
 import { scopedKey, splitKey } from '../fold/scope.ts';
-import { termsOf } from '../fold/terms.ts';
+import { termOf, termsOf } from '../fold/terms.ts';
 import type { RunningView } from '../running-view.ts';
 import { bytesOfRows, type Scope, type StoredRow, type ViewStore } from '../store/port.ts';
 import { answerPending } from './pending.ts';
@@ -36,6 +36,11 @@ export function notingReads(store: ViewStore): ViewStore {
     async read(of, query) {
       const found = await store.read(of, query);
       note(of, () => ('key' in query ? [rowName(query.key)] : dependenciesOfList(query.terms[0], found)));
+      return found;
+    },
+    async readEntries(of, query) {
+      const found = await store.readEntries(of, query);
+      note(of, () => dependenciesOfList(query.term));
       return found;
     },
     async scan(of, scan) {
@@ -76,6 +81,13 @@ export function changesOf({ view, store, catalogues, arrivals }: RunningView): C
       if (records.length > 0 && generation.startsWith(FOREIGN)) return undefined;
       const keys = [...new Set(records.flatMap((record) => intentOf(view.fold, record)?.step?.key ?? []))];
       if (keys.length === 0) return [];
+      const { appendsTo } = view.fold;
+      if (appendsTo !== undefined)
+        return keys
+          .map(splitKey)
+          .flatMap(({ tenant, key }) =>
+            [ANY_ROW, termName(termOf(appendsTo, key))].map((name) => scopedKey(tenant, name)),
+          );
       const { rows } = await store.load(generation, { keys, streams: [] }, PAGE_BYTES);
       if (keys.length > 1 && bytesOfRows(rows.values()) >= PAGE_BYTES) return undefined;
       return keys.flatMap((scoped) => {

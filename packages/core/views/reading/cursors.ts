@@ -1,6 +1,6 @@
 import { createCursorCodec, type CursorCodec } from '@tradewind/chassis/http/cursor.ts';
 import { isKey } from '../fold/fold.ts';
-import { isInRange, type TermRange } from '../store/port.ts';
+import { isInRange, type StoredEntry, type TermRange } from '../store/port.ts';
 import type { ScanPlan } from './plan.ts';
 
 /** The last entry of a page, and which range of the plan the pages walk. */
@@ -14,6 +14,15 @@ export interface ScanPosition {
 export const keyCursor = createCursorCodec<string>({
   write: (key) => `k1.${key}`,
   read: (text) => (text.startsWith('k1.') && isKey(text.slice(3)) ? text.slice(3) : undefined),
+});
+
+/** The cursor of a list of entries. */
+export const entryCursor = createCursorCodec<Omit<StoredEntry, 'row'>>({
+  write: ({ generation, key, place }) => ['e1', generation, key, place].join('\0'),
+  read(text) {
+    const [, generation = '', key = '', place = ''] = text.split('\0');
+    return isKey(key) && /^\d{1,9}$/.test(place) ? { generation, key, place: Number(place) } : undefined;
+  },
 });
 
 /** Creates the cursor of a sorted or searched list. It accepts no position outside of what the plan reads. */

@@ -1,3 +1,4 @@
+import { Problem } from '@tradewind/chassis/http/problem.ts';
 import { currentTenant } from '@tradewind/chassis/tenant.ts';
 import type {
   AnyRow,
@@ -24,7 +25,7 @@ import {
   type StoredTotal,
   type TermRange,
 } from '../store/port.ts';
-import { groupCursor, keyCursor, scanCursor } from './cursors.ts';
+import { entryCursor, groupCursor, keyCursor, scanCursor } from './cursors.ts';
 import { awaitWrites, readUntil, readWrites, type Waiting } from './own-writes.ts';
 import { DEFAULT_PAGE_SIZE } from './paging.ts';
 import { conditionsOf, planScan, planTotals, type ScanPlan } from './plan.ts';
@@ -43,6 +44,8 @@ interface Source {
   indexes: string[];
   /** For another version than this process's: whether its rows have the terms of `spellingsOf`. */
   spelled?: true | undefined;
+  /** Whether its rows are read as the entries of a view that appends. */
+  packed?: boolean | undefined;
 }
 
 /**
@@ -60,7 +63,8 @@ export class Reader implements ViewReader {
   constructor(running: RunningView, waiting: Waiting) {
     this.#running = running;
     this.#waiting = waiting;
-    this.#own = { ...running.view, indexes: indexNamesOf(running.view.indexes) };
+    const { view } = running;
+    this.#own = { ...view, indexes: indexNamesOf(view.indexes), packed: view.fold.appendsTo !== undefined };
   }
 
   get(key: string | number, options: ReadOptions & Until<AnyRow | undefined> = {}): Promise<AnyRow | undefined> {
@@ -78,6 +82,11 @@ export class Reader implements ViewReader {
   }
 
   async #get(key: string, options: ReadOptions): Promise<AnyRow | undefined> {
+    const { name, fold } = this.#running.view;
+    if (fold.appendsTo !== undefined)
+      throw new RangeError(
+        `the view ${name} appends, so a key has many entries: use list({ where: { ${fold.appendsTo} } })`,
+      );
     const source = await this.#sourceAfter(options);
     const [found] = isKey(key)
       ? await this.#opened(await this.#running.store.read(this.#scopeOf(source), { key }))
@@ -90,9 +99,10 @@ export class Reader implements ViewReader {
     const limit = limitOf(options);
     const plan = planScan(this.#running.view, options, options.search === undefined || (await this.#isSpelled()));
     if (plan) return this.#scan(plan, options);
-    const afterKey = options.cursor ? keyCursor.decode(options.cursor) : '';
     const source = await this.#indexedSource(options);
     const terms = conditionsOf(options).map(([field, value]) => termOf(field, value));
+    if (source.packed) return this.#listEntries(source, terms[0], options);
+    const afterKey = options.cursor ? keyCursor.decode(options.cursor) : '';
     const { maxBytes } = options;
     const found = await this.#running.store.read(this.#scopeOf(source), {
       terms,
@@ -106,6 +116,30 @@ export class Reader implements ViewReader {
       (each) => this.#fitted(parseRow(each), source),
       ({ key }) => keyCursor.encode(key),
     );
+  }
+
+  async #listEntries(source: Source, term: string | undefined, options: SizedListOptions): Promise<Page<AnyRow>> {
+    const limit = limitOf(options);
+    const { cursor, maxBytes } = options;
+    const after = cursor ? entryCursor.decode(cursor) : undefined;
+    const found = await this.#running.store.readEntries(this.#scopeOf(source), {
+      term,
+      after,
+      limit: limit + 1,
+      maxBytes,
+    });
+    if (after && found && (found[0]?.generation ?? (await this.#liveOf(source))) !== after.generation)
+      throw new Problem('cursor-invalid', 'The view has been rebuilt since that page. Begin again without a cursor.');
+    return toPage(
+      await this.#opened(found),
+      lengthOfPage(found, { limit, maxBytes }),
+      (each) => this.#fitted(parseRow(each), source),
+      (last) => entryCursor.encode(last),
+    );
+  }
+
+  async #liveOf({ version }: Source): Promise<string | undefined> {
+    return (await this.#running.catalogues.all()).get(version)?.live;
   }
 
   async totals(name: string, options: PageOptions = {}): Promise<Page<Total<AnyRow, TotalsDefinition>>> {
@@ -200,8 +234,10 @@ export class Reader implements ViewReader {
     if (this.#built) return this.#own;
     const [newest] = built.toSorted(([, a], [, b]) => b.usedAt - a.usedAt);
     if (!newest) throw viewErrors.error('view-rebuilding');
-    const [version, { by, indexes = [], spelled }] = newest;
-    return { version, by, indexes, spelled };
+    const [version, { by, indexes = [], spelled, packed }] = newest;
+    if (packed && !this.#own.packed)
+      throw viewErrors.error('view-rebuilding', `version ${version} has entries, not rows`);
+    return { version, by, indexes, spelled, packed };
   }
 
   /** Every read of rows, index entries and totals gets its scope here. */

@@ -57,9 +57,8 @@ function rowRoute(view: View, spec: RouteSpec, reader: ViewReader, keyParam: str
 function listRoute(declared: View, spec: RouteSpec, reader: ViewReader, personal?: readonly PersonalField[]): Route {
   const view = withShownIndexes(declared, spec);
   const filters = filtersOf(view, view.by, spec);
-  const order = view.indexes.sort.length + view.indexes.search.length > 0 ? 'by default in' : 'in';
   return defineRoute({
-    ...describeRead(view, spec, `Rows of the view ${view.name}, ${order} the order of their keys.`),
+    ...describeRead(view, spec, describeList(view)),
     query: z.strictObject({
       ...filters,
       ...orderParameters(view),
@@ -87,6 +86,8 @@ function listRoute(declared: View, spec: RouteSpec, reader: ViewReader, personal
       };
       const read = async (within: NonNullable<typeof where>) => {
         if (!personal || typeof key !== 'string') return reader.list({ ...options, where: within }).catch(refuseQuery);
+        const { appendsTo } = view.fold;
+        if (appendsTo !== undefined) return reader.list({ ...options, where: { ...within, [appendsTo]: key } });
         const row = await reader.get(key, { where: within, after, deadline, wait: options.wait });
         return { items: row ? [row] : [] };
       };
@@ -99,6 +100,12 @@ function listRoute(declared: View, spec: RouteSpec, reader: ViewReader, personal
       };
     },
   });
+}
+
+function describeList({ name, fold, indexes }: View): string {
+  if (fold.appendsTo !== undefined) return `Entries of the view ${name}, those of a key in the order of their arrival.`;
+  const order = indexes.sort.length + indexes.search.length > 0 ? 'by default in' : 'in';
+  return `Rows of the view ${name}, ${order} the order of their keys.`;
 }
 
 /** Leaves out the indexes of hidden fields, since a filter, an order or a search would reveal their values. */

@@ -11,19 +11,31 @@ import { BUILT_WITHOUT, warnOfGaps, wouldLackEvents } from '../life-cycle/lost-e
 import { readEnds } from '../life-cycle/positions.ts';
 import { BATCH_SIZE, type RunningView } from '../running-view.ts';
 import { partitionName, type Position } from '../store/port.ts';
-import { compareRows, type Comparison } from './compare.ts';
+import { compareSnapshots, type Comparison } from './compare.ts';
 import { rebuildErrors } from './errors.ts';
-import { findShrinking, withoutExpired, silenceExpired } from './expired-rows.ts';
-import { BuildInterrupted, noteLack, prepareCandidate, renew, switchOver, type Generations } from './generations.ts';
+import { findShrinking, silenceExpired } from './expired-rows.ts';
+import {
+  BuildInterrupted,
+  noteLack,
+  notePacking,
+  prepareCandidate,
+  renew,
+  switchOver,
+  type Generations,
+} from './generations.ts';
 import { HistoryReader, listDroppedIds } from './history-reader.ts';
-import { readByTime } from './read-by-time.ts';
+import { readByTime, type OffsetRange } from './read-by-time.ts';
 import { recordComparison, recordProgress, restartIfOutdated, type RebuildState } from './state.ts';
+import { writeOverlapping } from './write-overlapping.ts';
 
 /** The most catch-up rounds in which the candidate tries to get within one batch of its target before the switch. */
 const MAX_ROUNDS = 10;
 
 /** A build stores its progress at most this often. */
 const PROGRESS_INTERVAL_MS = 500;
+
+/** The most records in a commit of a build. Nobody waits for that commit, and a row is written once for all its events in it. */
+const BUILD_BATCH_SIZE = 2_000;
 
 type Write = (records: LogRecord[]) => Promise<void>;
 
@@ -183,12 +195,12 @@ export class Build {
   }
 
   async #prepare(): Promise<{ writer: GenerationWriter; candidate: string }> {
-    const { storedAs, version, by, indexes } = this.#running.view;
+    const { storedAs, version, by, indexes, fold } = this.#running.view;
     const names = indexNamesOf(indexes);
     const { candidate = '' } = await this.#change((is) =>
       prepareCandidate(
         {
-          ...is,
+          ...notePacking(is, fold),
           by: [...by],
           indexes: names.length > 0 ? names : undefined,
           code: is.code ?? firstHistory(this.#running.code),
@@ -209,11 +221,16 @@ export class Build {
       try {
         // A builder that has lost its lease may have moved the candidate further.
         if (candidate.positions.some((each) => each.next !== writer.positionOf(each))) throw new BuildInterrupted();
-        const rowsOf = (snapshot: typeof live, onExpired?: (keys: string[]) => Promise<void>) =>
-          expiries ? withoutExpired(expiries.findTombstones, view.fold, snapshot.rows(), onExpired) : snapshot.rows();
-        // A generation that has been idle for long has missed notices, which expire too.
-        const kept = rowsOf(candidate, (keys) => writer.remove(keys));
-        return await compareRows(rowsOf(live), kept, () => this.#reportIfDue(), view.fold.blank);
+        return await compareSnapshots(
+          { live, candidate },
+          {
+            fold: view.fold,
+            findTombstones: expiries?.findTombstones,
+            // A generation that has been idle for long has missed notices, which expire too.
+            onExpired: (keys) => writer.remove(keys),
+            onProgress: () => this.#reportIfDue(),
+          },
+        );
       } finally {
         await candidate.close();
       }
@@ -237,7 +254,7 @@ export class Build {
   /** Returns a function that folds records, except those that are parked or dropped now. */
   async #writingUnparked(writer: GenerationWriter): Promise<Write> {
     const aside = new Set((await this.#listAside()).map(recordName));
-    const isAside = (record: LogRecord) => aside.has(recordName(record));
+    const isAside = (record: LogRecord) => aside.size > 0 && aside.has(recordName(record));
     return (records) => {
       const unreadable = records.find((record) => isUnreadable(record) && !isAside(record));
       return unreadable ? refuseUnreadable(unreadable) : writer.writeAll(records, isAside);
@@ -253,12 +270,13 @@ export class Build {
     this.#signal.throwIfAborted();
     const before = this.#measure(writer, targets);
     const ranges = listAhead().map(({ next: to, ...place }) => ({ ...place, from: writer.positionOf(place), to }));
-    const batches = this.#history?.read(ranges, BATCH_SIZE) ?? readByTime(this.#running.log, ranges, BATCH_SIZE);
-    for await (const records of batches) {
-      await this.#writeUnexpired(writer, records, write);
-      this.#measure(writer, targets);
-      await this.#reportIfDue();
-    }
+    await writeOverlapping(writer, this.#readUnexpired(writer, ranges), {
+      write: (records) => this.#writeUndropped(writer, records, write),
+      afterWrite: () => {
+        this.#measure(writer, targets);
+        return this.#reportIfDue();
+      },
+    });
     for (const target of listAhead()) await this.#skipDeleted(writer, target);
     return this.#measure(writer, targets) - before;
   }
@@ -271,12 +289,22 @@ export class Build {
     return records;
   }
 
-  async #writeUnexpired(writer: GenerationWriter, read: LogRecord[], write: Write): Promise<void> {
-    const { view, expiries, parking } = this.#running;
-    if (!expiries) return write(read);
-    const records = await silenceExpired(expiries.findTombstones, view.fold, read);
+  async *#readUnexpired(writer: GenerationWriter, ranges: OffsetRange[]): AsyncIterable<LogRecord[]> {
+    const { view, log, expiries } = this.#running;
+    for await (const read of this.#history?.read(ranges, BUILD_BATCH_SIZE) ??
+      readByTime(log, ranges, BUILD_BATCH_SIZE)) {
+      // A batch that proves too large is folded twice, so a view with large rows or many terms gets smaller ones.
+      const size = writer.hasSplit ? BATCH_SIZE : BUILD_BATCH_SIZE;
+      for (let at = 0; at < read.length; at += size) {
+        const records = read.slice(at, at + size);
+        yield expiries ? await silenceExpired(expiries.findTombstones, view.fold, records) : records;
+      }
+    }
+  }
+
+  async #writeUndropped(writer: GenerationWriter, records: LogRecord[], write: Write): Promise<void> {
     if (!records.some(isHistory)) return write(records);
-    const dropped = await listDroppedIds(parking);
+    const dropped = await listDroppedIds(this.#running.parking);
     return writer.writeAll(records, ({ envelope }) => dropped.has(envelope.id));
   }
 

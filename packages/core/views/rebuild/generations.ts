@@ -1,4 +1,5 @@
 import type { CodeHistory } from '../../parts/code/history.ts';
+import type { Fold } from '../fold/step.ts';
 import type { Position } from '../store/port.ts';
 import { rebuildErrors } from './errors.ts';
 import { isPending, neverRebuilt, recordDiscard, requestRebuild, type RebuildState } from './state.ts';
@@ -22,6 +23,8 @@ export interface Generations {
   by: string[];
   /** The names of their further indexes, if they have any. */
   indexes?: string[] | undefined;
+  /** Set once a view that appends has run. The generations may then have packs, which no other view can read. */
+  packed?: true | undefined;
   /** Set once the rows of the live generation have got the terms of `spellingsOf`. */
   spelled?: true | undefined;
   /** A catalogue that was stored with this field may have got rows without those terms after `spelled` was set. */
@@ -81,6 +84,11 @@ export function noteUse(is: Generations, now: number): Generations {
     return { ...is, rebuild, firstBuiltAt: now, usedAt: now };
   }
   return Math.abs(now - is.usedAt) < USE_NOTED_EVERY_MS ? is : { ...is, usedAt: now };
+}
+
+/** Records that the generations may get packs, if the view appends. */
+export function notePacking(is: Generations, { appendsTo }: Pick<Fold, 'appendsTo'>): Generations {
+  return appendsTo === undefined || is.packed ? is : { ...is, packed: true };
 }
 
 /**

@@ -1,5 +1,9 @@
 import { Batch, PAGE_BYTES } from '@tradewind/chassis/bytes/page.ts';
+import { sizeOf } from '@tradewind/chassis/bytes/size.ts';
 import type { Log, LogRecord } from '@tradewind/log/port.ts';
+
+/** About the memory that a record takes besides its data. */
+const RECORD_BYTES = 1_000;
 
 /** The offsets of a partition from `from` up to, but not including, `to`. */
 export interface OffsetRange {
@@ -9,9 +13,41 @@ export interface OffsetRange {
   to: number;
 }
 
-interface Lane extends OffsetRange {
-  /** The records that were read and not yet yielded, with the next one last. */
-  waiting: LogRecord[];
+/** The records of one range, read a page at a time. */
+class Lane {
+  /** The time of the next record. It is undefined while a page is due, and at the end. */
+  time: string | undefined;
+  readonly #readPage: (from: number) => Promise<LogRecord[]>;
+  /** The records that were read and not yet taken, with the next one last. */
+  #waiting: LogRecord[] = [];
+  #from: number;
+  #nextPage: Promise<LogRecord[]> | undefined;
+  #readsOnAt = 0;
+
+  constructor(from: number, readPage: (from: number) => Promise<LogRecord[]>) {
+    this.#from = from;
+    this.#readPage = readPage;
+  }
+
+  async turnPage(): Promise<void> {
+    this.#waiting = (await (this.#nextPage ?? this.#readPage(this.#from))).reverse();
+    this.#nextPage = undefined;
+    this.#from = (this.#waiting[0]?.offset ?? Infinity) + 1;
+    this.#readsOnAt = Math.floor(this.#waiting.length / 2);
+    this.time = this.#waiting.at(-1)?.envelope.time;
+  }
+
+  /** Takes the next record. The next page is asked for halfway through this one, so that it is there in time. */
+  take(): LogRecord {
+    const record = this.#waiting.pop() as LogRecord;
+    this.time = this.#waiting.at(-1)?.envelope.time;
+    if (this.#waiting.length === this.#readsOnAt) {
+      this.#nextPage = this.#readPage(this.#from);
+      // The error is thrown when the page is turned, if the replay gets that far.
+      this.#nextPage.catch(() => undefined);
+    }
+    return record;
+  }
 }
 
 /**
@@ -25,29 +61,26 @@ export async function* readByTime(
 ): AsyncIterable<LogRecord[]> {
   // Each partition holds a page at the same time.
   const maxBytes = Math.ceil((2 * PAGE_BYTES) / Math.max(2, ranges.length));
-  const fill = async (lane: Lane): Promise<void> => {
-    const { topic, partition, from, to } = lane;
-    if (from >= to) return;
+  const readPage = async ({ topic, partition, to }: OffsetRange, from: number): Promise<LogRecord[]> => {
+    if (from >= to) return [];
     const read = await log.read(topic, partition, from, Math.min(batchSize, to - from), maxBytes);
-    lane.waiting = read.filter(({ offset }) => offset < to).reverse();
-    lane.from = (lane.waiting[0]?.offset ?? to) + 1;
+    return read.filter(({ offset }) => offset < to);
   };
-  const lanes = ranges.map((range): Lane => ({ ...range, waiting: [] }));
-  await Promise.all(lanes.map(fill));
+  const lanes = ranges.map((range) => new Lane(range.from, (from) => readPage(range, from)));
+  await Promise.all(lanes.map((lane) => lane.turnPage()));
   const batch = new Batch<LogRecord>(batchSize);
   for (let lane = oldest(lanes); lane; lane = oldest(lanes)) {
-    batch.add(lane.waiting.pop() as LogRecord);
-    if (lane.waiting.length === 0) await fill(lane);
+    const record = lane.take();
+    batch.add(record, RECORD_BYTES + sizeOf(record.envelope.data));
+    if (lane.time === undefined) await lane.turnPage();
     if (batch.isFull) yield batch.take();
   }
   if (batch.first) yield batch.take();
 }
 
 function oldest(lanes: Lane[]): Lane | undefined {
-  let found: { lane: Lane; time: string } | undefined;
-  for (const lane of lanes) {
-    const time = lane.waiting.at(-1)?.envelope.time;
-    if (time !== undefined && (!found || time < found.time)) found = { lane, time };
-  }
-  return found?.lane;
+  let found: Lane | undefined;
+  for (const lane of lanes)
+    if (lane.time !== undefined && (found?.time === undefined || lane.time < found.time)) found = lane;
+  return found;
 }

@@ -48,12 +48,12 @@ async function rebuild(pod: Pod, query = '', path = PATH): Promise<Record<string
 
 describe("an operator's rebuild", () => {
   test('writes go on, and no read on any replica misses one', async () => {
-    await chargeMany(1_200);
+    await chargeMany(4_800);
     const pods = [await bed.start(parts(), slowBuilds(100)), await bed.start(parts(), slowBuilds(100))] as const;
     const rebuilt = rebuild(pods[0]);
     for (let n = 1; n <= 100; n += 1) {
       const after = await charge(`b${n % 7}`, 1);
-      expect(await Promise.all(pods.map((pod) => total(pod, after)))).toEqual([1_200 + n, 1_200 + n]);
+      expect(await Promise.all(pods.map((pod) => total(pod, after)))).toEqual([4_800 + n, 4_800 + n]);
       await clock.sleep(20);
     }
     expect(await rebuilt).toMatchObject({ state: 'done', comparison: { equal: true, live: 1, candidate: 1 } });
@@ -93,7 +93,7 @@ describe("an operator's rebuild", () => {
   });
 
   test('a discarded rebuild leaves no rows behind', async () => {
-    await chargeMany(1_200);
+    await chargeMany(4_800);
     let store: ViewStore | undefined;
     const pod = await bed.start(parts(), (given) => slowBuilds(600)((store = given)));
     await pod.request('POST', PATH);
@@ -132,7 +132,7 @@ describe("an operator's rebuild", () => {
 
   test('it leaves out what is parked or dropped, and begins again after a redrive', async () => {
     const unless = (bad: number) => (cents: number) => (cents === bad ? 0.5 : cents);
-    await Promise.all([charge('a', 0.5), charge('b', 5_000), chargeMany(1_200)]);
+    await Promise.all([charge('a', 0.5), charge('b', 5_000), chargeMany(4_800)]);
     await (await bed.start(parts(unless(5_000)))).stop();
     const pod = await bed.start(parts(), slowBuilds(600));
     await pod.request('POST', `${PARKED}/1/drop`, undefined, { reason: 'no whole cents' });
@@ -141,7 +141,7 @@ describe("an operator's rebuild", () => {
     await clock.sleep(700);
     await pod.request('POST', `${PARKED}/redrive`, undefined, {});
     expect(await ended(pod)).toMatchObject({ state: 'done', comparison: { equal: true } });
-    expect(await total(pod)).toBe(6_200);
+    expect(await total(pod)).toBe(9_800);
   });
 
   test('a generation that comes back gets the events that were redriven while it was retired', async () => {
@@ -178,17 +178,17 @@ describe('a new version', () => {
     bed.emit(bookingId, bookings.Requested, { bookingId, guestId: 'ann', roomId: 'r' });
 
   test('it is built beside the old one, each pod keeps to its own fold, and a rollback catches up', async () => {
-    await chargeMany(1_200);
+    await chargeMany(4_800);
     const old = await bed.start(parts());
     const next = await bed.start(parts(double, 2), slowBuilds(1_500));
-    expect(await total(next, await charge('a', 1))).toBe(1_201);
+    expect(await total(next, await charge('a', 1))).toBe(4_801);
     expect(await next.metrics()).toContain('view_built{view="takings"} 0');
     await ended(next);
     let after = await charge('a', 1);
-    expect([await total(old, after), await total(next, after)]).toEqual([1_202, 2_404]);
+    expect([await total(old, after), await total(next, after)]).toEqual([4_802, 9_604]);
     await old.stop();
     after = await charge('a', 1);
-    expect(await total(await bed.start(parts()), after)).toBe(1_203);
+    expect(await total(await bed.start(parts()), after)).toBe(4_803);
   });
 
   test('until it is built, it refuses what the old generation cannot answer', async () => {

@@ -19,6 +19,7 @@ import {
   hasWork,
   isEmpty,
   noGenerations,
+  notePacking,
   noteUse,
   release,
   renew,
@@ -184,11 +185,17 @@ export class ViewReconciler implements ReadModelWriter {
 
   async #consume(wanted: boolean): Promise<void> {
     if (wanted) {
-      this.#consumer ??= await startConsumer(this.#running);
+      this.#consumer ??= await this.#startConsumer();
       return this.#onReady();
     }
     await this.#consumer?.stop();
     this.#consumer = undefined;
+  }
+
+  async #startConsumer(): Promise<Stoppable> {
+    const { view, catalogues } = this.#running;
+    if (view.fold.appendsTo !== undefined) await catalogues.change((is) => notePacking(is, view.fold));
+    return startConsumer(this.#running);
   }
 
   async #dropUnusedVersions(all: Map<number, Generations>, unusedMs: number): Promise<void> {

@@ -43,7 +43,8 @@ function storedCodeOf(running: RunningView, own: Generations): StoredCode {
   };
 }
 
-function describeOtherIndexes({ by, indexes }: RunningView['view'], stored: Generations): string | undefined {
+function describeOtherIndexes({ by, indexes, fold }: RunningView['view'], stored: Generations): string | undefined {
+  if (stored.packed && fold.appendsTo === undefined) return 'appends: true';
   if (stored.by.toSorted().join() !== by.toSorted().join()) return `by: [${stored.by.join(', ')}]`;
   if ((stored.indexes ?? []).join() === indexNamesOf(indexes).join()) return undefined;
   return stored.indexes ? `the indexes [${stored.indexes.join(', ')}]` : 'no sort, search or totals';

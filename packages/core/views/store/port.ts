@@ -42,7 +42,7 @@ export interface ViewStore {
    */
   positions(generation: string): Promise<Position[]>;
 
-  /** @param upTo the count stops at this number. */
+  /** A pack of entries counts as one row. @param upTo the count stops at this number. */
   countRows(generation: string, upTo?: number): Promise<number>;
 
   /**
@@ -69,6 +69,12 @@ export interface ViewStore {
    * @returns undefined if the version has no live generation
    */
   scan(of: Scope, scan: Scan): Promise<(StoredRow & Entry)[] | undefined>;
+
+  /**
+   * Reads entries of one scope of the live generation of a view that appends. Those of a term come in the order of their commits.
+   * @returns undefined if the version has no live generation
+   */
+  readEntries(of: Scope, query: EntryQuery): Promise<StoredEntry[] | undefined>;
 
   /** Counts the index entries in each range, and stops at `most`. */
   countEntries(of: Scope, ranges: TermRange[], most: number): Promise<number[]>;
@@ -144,6 +150,33 @@ export interface Changes {
   totals?: TotalChange[];
   /** A changed row that is not listed here must have no kept events. That is not checked if the list is absent. */
   kept?: KeptChange[];
+  /** The changes of a view that appends. They come without rows, totals and kept events. */
+  entries?: EntryChanges | undefined;
+}
+
+/** Entries are stored under scoped terms, as packs.ts describes. */
+export interface EntryChanges {
+  /** The terms whose entries are deleted, before any is added. */
+  cleared: string[];
+  /** Each term occurs once. */
+  added: { term: string; entries: string[] }[];
+}
+
+/** Where an entry is stored: the key of its row, and a number from 1 on that rises within the row. */
+export interface EntryPlace {
+  key: string;
+  place: number;
+}
+
+export interface StoredEntry extends StoredRow, EntryPlace {
+  /** A place holds only within its generation. */
+  generation: string;
+}
+
+/** The entries of one term, or all, after a place. */
+export interface EntryQuery extends PageLimits {
+  term: string | undefined;
+  after: EntryPlace | undefined;
 }
 
 /** The totals of one group. A group without rows is not stored. */
@@ -212,7 +245,17 @@ export interface Snapshot {
   readonly positions: Position[];
   /** All rows, or those with the given keys, in the order of `compareKeys`. They are fetched a page at a time. */
   rows(keys?: string[]): AsyncIterable<StoredRow>;
+  /** All entries of a view that appends, or those of the given scoped terms. Each has its term as its key, and they come in that order. */
+  entries(terms?: string[]): AsyncIterable<StoredRow>;
+  /** Sums up the rows or the entries, a part at a time. Snapshots with the same content have the same total of their parts. */
+  digests(of: 'rows' | 'entries'): AsyncIterable<Digest>;
   close(): Promise<void>;
+}
+
+/** A number of rows or entries, and the sum of their hashes. */
+export interface Digest {
+  count: number;
+  sum: bigint;
 }
 
 /** Returns the size of rows, as a store counts it. */

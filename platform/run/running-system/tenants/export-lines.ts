@@ -6,6 +6,8 @@ import { PersonalMessages } from '@tradewind/core/privacy/personal-messages.ts';
 import { openUnmarked } from '@tradewind/core/privacy/unmarked-values.ts';
 import { taskTopologyOf } from '@tradewind/core/services/access.ts';
 import { TENANT } from '@tradewind/core/tables/postgres/tenants/row-security.ts';
+import { termOfPack, unpack } from '@tradewind/core/views/store/packs.ts';
+import type { StoredRow } from '@tradewind/core/views/store/port.ts';
 import { isView } from '@tradewind/core/views/declared-view.ts';
 import { suffixOf } from '@tradewind/core/views/store/postgres/scopes.ts';
 import { restoreEnvelope, type StoredEnvelope } from '@tradewind/messages/stored-envelope.ts';
@@ -118,7 +120,10 @@ async function* readViews(reading: Reading): AsyncIterable<Page> {
   } = reading;
   const query = `select key, data::text as row from ${schemaNamed(url, 'views')}.rows where generation = $1 order by key`;
   for (const { view, live, fields } of await listViews(reading))
-    for await (const page of inPages(from.rows<{ key: string; row: string }>(query, [live + suffixOf(owns.stored)]))) {
+    for await (const stored of inPages(from.rows<StoredRow>(query, [live + suffixOf(owns.stored)]))) {
+      const page = stored.flatMap((each) =>
+        unpack(each.row).map((row) => ({ key: termOfPack(each) ?? each.key, row })),
+      );
       const sealed = page.map(({ row }) => row);
       const opened = await inTenant(owns.stored, () => personal.rows('open', fields, sealed));
       const rows = await openRest(opened.map((row): unknown => JSON.parse(row)));

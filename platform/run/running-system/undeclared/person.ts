@@ -89,7 +89,9 @@ export class UnservedSearch {
       for (const { view, live } of exceptViews(await listStoredViews(from, url), this.#storedNames(service, served))) {
         const rows: unknown[] = [];
         for await (const { data } of from.rows<{ data: unknown }>(query, [live + suffixOf(this.#tenant), this.#needle]))
-          if (this.#concerns(data)) rows.push(await openUnmarked(data, this.#keyring, isOwn).catch(orSealed(data)));
+          // A pack is a list of entries, which may be those of several people.
+          for (const row of [data].flat().filter((each) => this.#concerns(each)))
+            rows.push(await openUnmarked(row, this.#keyring, isOwn).catch(orSealed(row)));
         found.push([`${service}.${view}`, rows]);
       }
       return found;

@@ -1,4 +1,5 @@
 import type { SystemMemory } from '@tradewind/core/services/runtime/memory-ports.ts';
+import { toEntryChanges } from '@tradewind/core/views/appending/terms.ts';
 import { foldIntents, intentOf } from '@tradewind/core/views/fold/changes.ts';
 import { viewStore } from '@tradewind/core/views/store/declared-port.ts';
 import { DurableViews, memoryViewStore } from '@tradewind/core/views/store/memory/store.ts';
@@ -19,14 +20,19 @@ export async function writeViews(run: SampleRun, service: keyof typeof VIEWS, st
   );
   for (const { storedAs: view, version, fold } of VIEWS[service]) {
     const intents = records.filter(({ topic }) => fold.topics.includes(topic)).map((each) => intentOf(fold, each));
-    const { rows } = foldIntents(intents, { rows: new Map(), streams: new Map() });
+    const { rows, entries } = foldIntents(intents, { rows: new Map(), streams: new Map() });
     const positions = fold.topics.flatMap((topic) =>
       Array.from({ length: PARTITIONS }, (_, partition) => ({ topic, partition, from: 0, next: 1_000 })),
     );
     await store.saveCatalogue({ view, version }, { live: view, writable: [view], notes: {} }, 0);
     await store.commit(
       { view, version, generation: view, isLive: true },
-      { positions, streams: [], rows: rows.map((row) => ({ ...row, terms: [] })) },
+      {
+        positions,
+        streams: [],
+        rows: rows.map((row) => ({ ...row, terms: [] })),
+        entries: entries && toEntryChanges(fold.appendsTo ?? '', entries),
+      },
     );
   }
 }

@@ -28,7 +28,10 @@ export async function checkOrderHistory(simulation: Simulation, users: Simulated
   ];
 }
 
-async function readRows({ durable }: Simulation, view: Pick<View, 'storedAs' | 'version'>): Promise<unknown[]> {
+async function readRows(
+  { durable }: Simulation,
+  view: Pick<View, 'storedAs' | 'version' | 'fold'>,
+): Promise<unknown[]> {
   const rows: unknown[] = [];
   for await (const { row } of (await snapshotInMemory(durable, SERVICE, view))?.rows() ?? [])
     rows.push(JSON.parse(row));

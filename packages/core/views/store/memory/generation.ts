@@ -1,4 +1,5 @@
 import { scopedKey, splitKey } from '../../fold/scope.ts';
+import { PACK_DIGITS, packRange, toPacks, unpack } from '../packs.ts';
 import {
   compareKeys,
   isInRange,
@@ -6,6 +7,9 @@ import {
   type Changes,
   type CommitResult,
   type Entry,
+  type EntryChanges,
+  type EntryPlace,
+  type EntryQuery,
   type Position,
   type RowQuery,
   type Scan,
@@ -19,7 +23,7 @@ import { MemoryKeptEvents } from './kept-events.ts';
 /** The data of one generation in memory, of all its scopes. */
 export class MemoryGeneration {
   readonly rows = new Map<string, { row: string; terms: string[] }>();
-  /** The row keys for each index term of each scope. Every row has the empty term. */
+  /** The row keys for each index term of each scope. Every row has the empty term, and a pack has the term of its entries. */
   readonly index = new Map<string, Set<string>>();
   /** The totals by the scoped term of their group. */
   readonly totals = new Map<string, StoredTotal>();
@@ -42,7 +46,7 @@ export class MemoryGeneration {
     return !hasUnseenRow && this.kept.areKnown([...changed], kept);
   }
 
-  apply({ positions, streams, rows, totals = [], kept = [] }: Changes): void {
+  apply({ positions, streams, rows, totals = [], kept = [], entries }: Changes): void {
     for (const { topic, partition, next } of positions)
       this.positions.set(partitionName({ topic, partition }), { topic, partition, next });
     for (const { key, after } of streams) {
@@ -52,9 +56,31 @@ export class MemoryGeneration {
     for (const row of rows) this.#change(row);
     for (const total of totals) this.#add(total);
     for (const change of kept) this.kept.apply(change);
+    if (entries) this.#append(entries);
   }
 
-  #change({ key: scoped, after, terms }: Changes['rows'][number]): void {
+  #append({ cleared, added }: EntryChanges): void {
+    for (const scoped of cleared)
+      for (const key of [...(this.index.get(scoped) ?? [])])
+        this.#change({ key: scopedKey(splitKey(scoped).tenant, key), after: undefined, terms: [] });
+    for (const { term: scoped, entries } of added) {
+      const { tenant, key: term } = splitKey(scoped);
+      for (const after of toPacks(entries)) {
+        const number = String((this.index.get(scoped)?.size ?? 0) + 1).padStart(PACK_DIGITS, '0');
+        this.#change({ key: scopedKey(tenant, packRange(term).from + number), after, terms: [term] });
+      }
+    }
+  }
+
+  findEntries(tenant: string | undefined, { term = '', after, limit }: EntryQuery): (StoredRow & EntryPlace)[] {
+    const isAhead = ({ key, place }: EntryPlace) => !after || (compareKeys(key, after.key) || place - after.place) > 0;
+    return this.find(tenant, { terms: [term], afterKey: '', limit: Infinity })
+      .flatMap(({ key, row }) => unpack(row).map((entry, at) => ({ key, place: at + 1, row: entry })))
+      .filter(isAhead)
+      .slice(0, limit);
+  }
+
+  #change({ key: scoped, after, terms }: Omit<Changes['rows'][number], 'before'>): void {
     const { tenant, key } = splitKey(scoped);
     const namesOf = (some: string[]) => ['', ...some].map((term) => scopedKey(tenant, term));
     for (const name of namesOf(this.rows.get(scoped)?.terms ?? [])) this.index.get(name)?.delete(key);

@@ -1,4 +1,14 @@
-import { compareKeys, type Snapshot, type StoredCatalogue, type ViewStore, type ViewVersion } from '../port.ts';
+import { hash } from 'node:crypto';
+import { scopedKey, splitKey } from '../../fold/scope.ts';
+import { unpack } from '../packs.ts';
+import {
+  compareKeys,
+  type Snapshot,
+  type StoredCatalogue,
+  type StoredRow,
+  type ViewStore,
+  type ViewVersion,
+} from '../port.ts';
 import { MemoryGeneration } from './generation.ts';
 
 /** The data of the in-memory view store, which survives a simulated crash. */
@@ -74,6 +84,12 @@ export function memoryViewStore(durable = new DurableViews()): ViewStore {
     },
     purge: async (generation) => generations.delete(generation),
     read: async (of, query) => liveOf(of)?.find(of.tenant, query),
+    async readEntries(of, query) {
+      const generation = catalogueOf(of)?.live;
+      if (generation === undefined) return undefined;
+      const found = named(generation).findEntries(of.tenant, query);
+      return found.map((each) => ({ ...each, generation }));
+    },
     scan: async (of, scan) => liveOf(of)?.scan(of.tenant, scan),
     countEntries: async (of, ranges, most) =>
       ranges.map((range) => Math.min(most, liveOf(of)?.countEntries(of.tenant, range) ?? 0)),
@@ -96,12 +112,28 @@ function pick<Value>(keys: string[], find: (key: string) => Value | undefined): 
 }
 
 function snapshotOf(generation: string, kept: MemoryGeneration): Snapshot {
-  const rows = [...kept.rows].map(([key, { row }]) => ({ key, row })).sort((a, b) => compareKeys(a.key, b.key));
+  const byKey = (a: StoredRow, b: StoredRow) => compareKeys(a.key, b.key);
+  const stored = [...kept.rows].map(([key, each]) => ({ key, ...each })).sort(byKey);
+  const rows = stored.map(({ key, row }) => ({ key, row }));
+  const listEntries = () =>
+    stored
+      .flatMap(({ key, row, terms: [term = ''] }) =>
+        unpack(row).map((entry) => ({ key: scopedKey(splitKey(key).tenant, term), row: entry })),
+      )
+      .sort(byKey);
   return {
     generation,
     positions: kept.sortedPositions(),
     async *rows(keys) {
       yield* keys ? rows.filter(({ key }) => keys.includes(key)) : rows;
+    },
+    async *entries(terms) {
+      yield* listEntries().filter(({ key }) => terms?.includes(key) ?? true);
+    },
+    async *digests(of) {
+      const all = of === 'rows' ? rows : listEntries();
+      const hashes = all.map(({ key, row }) => BigInt(`0x${hash('sha1', `${key}\n${row}`)}`));
+      yield { count: all.length, sum: hashes.reduce((sum, each) => sum + each, 0n) };
     },
     close: async () => undefined,
   };

@@ -1,16 +1,20 @@
 import type pg from 'pg';
-import type { Entry, RowQuery, Scope, StoredRow, StoredTotal, TermRange, ViewStore } from '../port.ts';
+import type { Entry, RowQuery, Scope, StoredEntry, StoredRow, StoredTotal, TermRange, ViewStore } from '../port.ts';
+import { toEntryStatement } from './entries.ts';
 import { suffixOf } from './scopes.ts';
 import * as sql from './statements.ts';
 
 export type Query = <Row extends pg.QueryResultRow>(statement: sql.Statement, values: unknown[]) => Promise<Row[]>;
 
 /** Creates the methods of the store that read one scope of a live generation. */
-export function scopedReads(query: Query): Pick<ViewStore, 'read' | 'scan' | 'countEntries' | 'totals'> {
+export function scopedReads(
+  query: Query,
+): Pick<ViewStore, 'read' | 'readEntries' | 'scan' | 'countEntries' | 'totals'> {
   const inScope = <Row extends pg.QueryResultRow>(of: Scope, statement: sql.Statement, values: unknown[]) =>
     query<Row>(statement, [of.view, of.version, suffixOf(of.tenant), ...values]);
   return {
     read: (of, wanted) => inScope<StoredRow>(of, ...toStatement(wanted)).then(withoutPlaceholder),
+    readEntries: (of, wanted) => inScope<StoredEntry>(of, ...toEntryStatement(wanted)).then(withoutPlaceholder),
     scan(of, { range: { from, to }, having, isOneTermEach, descending, after, limit, maxBytes }) {
       // No row has the empty key, so the first page begins exactly at its end of the range.
       const { term, key } = after ?? { term: descending ? to : from, key: '' };

@@ -4,9 +4,10 @@ import { inAnyScope } from './scopes.ts';
 
 const ROWS_OF_A_VIEW = 50;
 
+/** A pack of entries is sampled by its first. */
 const SAMPLE = `
   select c.view, c.version, coalesce((
-      select json_agg(json_build_object('key', key, 'row', data))
+      select json_agg(json_build_object('key', key, 'row', case json_typeof(data) when 'array' then data -> 0 else data end))
       from (select key, data from views.rows where ${inAnyScope('c.live')} order by generation, key limit ${ROWS_OF_A_VIEW}) as first
     ), '[]') as rows
   from views.catalogues c

@@ -24,6 +24,12 @@ CREATE TYPE views.row_change AS (
   terms text[]
 );
 
+CREATE TYPE views.stream_change AS (
+  key text,
+  before bigint,
+  after bigint
+);
+
 -- Tables
 
 CREATE TABLE views.catalogues (
@@ -98,6 +104,22 @@ AS $function$
       raise exception 'this database has the format 17, to which an earlier release of Tradewind cannot write' using errcode = 'TW020',
         hint = 'Run the later release, or restore a backup. To write by hand, first run: set tradewind.format = 17';
     end $function$;
+
+CREATE OR REPLACE FUNCTION views.add_rows(changes views.row_change[])
+ RETURNS void
+ LANGUAGE plpgsql
+AS $function$
+begin
+  insert into views.rows select scope, key, after::json, terms from unnest(changes) order by scope collate "C", key collate "C";
+  begin
+    insert into views.terms select scope, unnest(terms), key from unnest(changes);
+  exception when unique_violation then
+    -- A row that somebody has deleted by hand has left its terms behind.
+    insert into views.terms select scope, unnest(terms), key from unnest(changes) on conflict do nothing;
+  end;
+exception when unique_violation then
+  raise exception 'the row has changed' using errcode = '40001';
+end $function$;
 
 CREATE OR REPLACE FUNCTION views.change_row(p_generation text, p_key text, p_before text, p_after text, p_terms text[])
  RETURNS void
@@ -205,6 +227,50 @@ begin
   end loop;
 end $function$;
 
+CREATE OR REPLACE FUNCTION views.commit_entries(p_view text, p_version integer, p_generation text, p_is_live boolean, p_positions json, p_streams json, p_cleared json, p_places json, p_packs text)
+ RETURNS void
+ LANGUAGE plpgsql
+AS $function$
+begin
+  perform views.commit_scoped(p_view, p_version, p_generation, p_is_live, p_positions, p_streams, '[]', '[]');
+
+  if p_cleared is not null then
+    with cleared as (
+      select * from json_to_recordset(p_cleared) as c(scope text, term text, "from" text, "to" text)
+    ), unindexed as (
+      delete from views.terms where ctid = any (array(
+        select t.ctid from cleared c, lateral (select ctid from views.terms where generation = c.scope and term = c.term offset 0) t))
+      returning generation, key
+    )
+    delete from views.rows where ctid = any (array(
+      select (select ctid from views.rows r where r.generation = u.generation and r.key = u.key) from unindexed u
+      union all
+      select r.ctid from cleared c,
+        lateral (select ctid from views.rows where generation = c.scope and key > c."from" and key < c."to" offset 0) r));
+  end if;
+
+  -- A pack of 2 kB or more is compressed, and the default method would take longer than the rest of its insert.
+  if octet_length(p_packs) > 2000 then
+    begin
+      set local default_toast_compression = lz4;
+    exception when invalid_parameter_value then
+      -- This server was built without lz4.
+    end;
+  end if;
+
+  -- Of two commits that give a term the same number, the second is refused.
+  insert into views.rows
+  select p.scope, p."from" || lpad((coalesce(right(last.key, 10)::bigint, 0) + p.number)::text, 10, '0'), p.pack::json, '{}'
+  from rows from (
+    json_to_recordset(p_places) as (scope text, "from" text, "to" text, number int), unnest(string_to_array(p_packs, E'\x1e'))
+  ) as p(scope, "from", "to", number, pack)
+    left join lateral (
+      select key from views.rows where generation = p.scope and key > p."from" and key < p."to" order by key desc limit 1
+    ) last on true;
+exception when unique_violation then
+  raise exception 'the entries have changed' using errcode = '40001';
+end $function$;
+
 CREATE OR REPLACE FUNCTION views.commit_keeping(p_view text, p_version integer, p_generation text, p_is_live boolean, p_positions json, p_streams json, p_rows json, p_totals json, p_kept json, p_added json)
  RETURNS void
  LANGUAGE plpgsql
@@ -252,6 +318,7 @@ declare
   change record;
   has_moved boolean;
   rows_left bigint;
+  streams views.stream_change[] := array(select s from json_populate_recordset(null::views.stream_change, p_streams) s);
   new_rows views.row_change[];
   stored_rows views.row_change[];
 begin
@@ -261,7 +328,7 @@ begin
   for share;
   if not found then raise exception 'the generation is closed' using errcode = 'TW001'; end if;
 
-  -- Each counter is moved by a difference. It arrives at the wanted value only if it was where the writer has seen it.
+  -- Each position is moved by a difference. It arrives at the wanted value only if it was where the writer has seen it.
   with wanted as (
     select * from json_to_recordset(p_positions) as p(topic text, partition int, "from" bigint, next bigint)
   ), written as (
@@ -272,28 +339,11 @@ begin
   select true into has_moved from (select topic, partition, next from wanted except table written) as moved;
   if has_moved then raise exception 'the position has moved' using errcode = 'TW002'; end if;
 
-  with wanted as (
-    select * from json_to_recordset(p_streams) as s(key text, before bigint, after bigint)
-  ), written as (
-    insert into views.streams as s select p_generation, key, after - before from wanted order by key collate "C"
-    on conflict (generation, stream) do update set version = s.version + excluded.version
-    returning stream, version
-  )
-  select true into has_moved from (select key, after from wanted except table written) as moved;
-  if has_moved then raise exception 'the stream has moved' using errcode = '40001'; end if;
+  if cardinality(streams) > 0 then perform views.move_streams(p_generation, streams); end if;
 
   select array_agg(r) filter (where r.before is null), array_agg(r) filter (where r.before is not null) into new_rows, stored_rows
   from json_populate_recordset(null::views.row_change, p_rows) r;
-  if new_rows is not null then
-    with written as (
-      insert into views.rows select scope, key, after::json, terms from unnest(new_rows)
-      order by scope collate "C", key collate "C" on conflict do nothing returning generation, key, terms
-    ), indexed as (
-      insert into views.terms select generation, unnest(terms), key from written on conflict do nothing
-    )
-    select count(*) < cardinality(new_rows) into has_moved from written;
-    if has_moved then raise exception 'the row has changed' using errcode = '40001'; end if;
-  end if;
+  if new_rows is not null then perform views.add_rows(new_rows); end if;
   if stored_rows is not null then perform views.change_rows(stored_rows); end if;
 
   for change in
@@ -318,6 +368,35 @@ AS $function$
 begin
   delete from views.streams where generation = new.generation and stream = new.stream;
   return null;
+end $function$;
+
+CREATE OR REPLACE FUNCTION views.move_streams(p_generation text, changes views.stream_change[])
+ RETURNS void
+ LANGUAGE plpgsql
+AS $function$
+declare
+  added int;
+  moved int := 0;
+begin
+  begin
+    insert into views.streams select p_generation, key, after from unnest(changes) where before = 0 order by key collate "C";
+    get diagnostics added = row_count;
+  exception when unique_violation then
+    -- A read model that a view has replaced may have left a stream at version 0.
+    insert into views.streams as s select p_generation, key, after from unnest(changes) where before = 0 order by key collate "C"
+    on conflict (generation, stream) do update set version = excluded.version where s.version = 0;
+    get diagnostics added = row_count;
+  end;
+  if added < cardinality(changes) then
+    update views.streams s set version = c.after
+    from (
+      select before, after, (select ctid from views.streams where generation = p_generation and stream = key) as place
+      from unnest(changes) where before > 0 order by key collate "C" offset 0
+    ) c
+    where s.ctid = c.place and s.version = c.before;
+    get diagnostics moved = row_count;
+  end if;
+  if added + moved < cardinality(changes) then raise exception 'the stream has moved' using errcode = '40001'; end if;
 end $function$;
 
 CREATE OR REPLACE FUNCTION views.publish(p_schema text, p_name text, p_view text, p_version integer, p_columns json, p_first text)

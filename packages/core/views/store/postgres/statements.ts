@@ -87,6 +87,11 @@ export const COMMIT_KEEPING = statement(
   'select views.commit_keeping($1, $2, $3, $4, $5, $6, $7, $8, $9, $10)',
 );
 
+export const COMMIT_ENTRIES = statement(
+  'commit-entries',
+  'select views.commit_entries($1, $2, $3, $4, $5, $6, $7, $8, $9)',
+);
+
 export const PUBLISH = statement('publish', 'select views.publish($1, $2, $3, $4, $5, $6)');
 
 export const POSITIONS = statement(
@@ -150,6 +155,39 @@ export const READ_TERMS = ofLive(
     '$6',
     BY_KEY,
   ),
+);
+
+/** The lines of the column `data`. Those that `IS_ENTRY` selects are the entries of a row, as in `unpack`. */
+const LINES = `unnest(string_to_array(data::text, E'\\n')) with ordinality as line(row, place)`;
+const IS_ENTRY = 'octet_length(line.row) > 1';
+
+/** Reads `$6` entries after the place `$5` of the row `$4`. `rows` selects `key` and `data` from that row on. */
+function entriesIn(name: string, rows: string): Statement {
+  const found = `select key, line.place::int, line.row from (${rows} order by key limit $6::int + 1) as r, ${LINES}
+    where ${IS_ENTRY} and (key, line.place) > ($4, $5) order by key, line.place limit $6`;
+  const page = upToBytes(found, '$7', { window: 'order by key, place', extra: 1 });
+  return statement(
+    name,
+    `select c.live as generation, found.key, found.place, found.row
+    from views.catalogues c left join lateral (${page}) as found on true
+    where c.view = $1 and c.version = $2 and c.live is not null order by found.key, found.place`,
+  );
+}
+
+export const READ_ALL_ENTRIES = entriesIn(
+  'all-entries',
+  `select key, data from views.rows where generation = ${SCOPE} and key >= $4`,
+);
+
+/** Reads the single entries of the term `$8`, and its packs, whose keys lie between `$9` and `$10`. */
+export const READ_ENTRIES = entriesIn(
+  'entries',
+  `(select t.key, r.data from views.terms t,
+      lateral (select data from views.rows where generation = t.generation and key = t.key limit 1) as r
+    where t.generation = ${SCOPE} and t.term = $8 and t.key >= $4 order by t.key limit $6::int + 1)
+  union all
+  (select key, data from views.rows where generation = ${SCOPE} and key >= greatest($4 collate "C", $9) and key < $10
+    order by key limit $6::int + 1)`,
 );
 
 /** The entry is the row's first in the range, and the row has a term in each of the ranges from `$10` to `$11`. */
@@ -222,6 +260,68 @@ export const PAGE = statement(
   `with next as (${NEXT_ROWS}), page as materialized (select ${PAGE_LENGTH} as length)
   select scope, key, data::text as row, place = length as is_last from next, page where place <= length order by place`,
 );
+
+/** Reads the next `$5` rows that have a term, after the scope `$1`, the term `$2` and the key `$3`, in the scopes before `$4`. */
+export const PAGE_BY_TERM = statement(
+  'page-by-term',
+  upToBytes(
+    `select t.generation as scope, t.term, t.key, r.data::text as row from views.terms t,
+      lateral (select data from views.rows where generation = t.generation and key = t.key limit 1) as r
+    where (t.generation, t.term, t.key) > ($1, $2, $3) and t.generation < $4 order by t.generation, t.term, t.key limit $5`,
+    String(PAGE_BYTES),
+    { window: 'order by scope, term, key' },
+  ),
+);
+
+/** Reads `$6` of the single entries and packs of some terms. Each term has its scope, the range of its packs, and a key to begin after. */
+export const ROWS_OF_TERMS = statement(
+  'rows-of-terms',
+  upToBytes(
+    `select wanted.place::int, r.key, r.data::text as row
+    from unnest($1::text[], $2::text[], $3::text[], $4::text[], $5::text[]) with ordinality as wanted(scope, term, low, high, after, place),
+    lateral (
+      (select t.key, own.data from views.terms t,
+        lateral (select data from views.rows where generation = t.generation and key = t.key limit 1) as own
+      where t.generation = wanted.scope and t.term = wanted.term and t.key > wanted.after order by t.key limit $6)
+      union all
+      (select key, data from views.rows
+      where generation = wanted.scope and key > greatest(wanted.after collate "C", wanted.low) and key < wanted.high order by key limit $6)
+    ) as r order by wanted.place, r.key limit $6`,
+    String(PAGE_BYTES),
+    { window: 'order by place, key' },
+  ),
+);
+
+/**
+ * Sums up the next `$4` rows, or fewer large ones, after the scope `$1` and the key `$2`, and gives the last of them. `$5` is the
+ * generation, whose name is left out of the hashes.
+ * @param sums selects `count` and `sum` from the table `page`.
+ */
+function digest(name: string, sums: string): Statement {
+  return statement(
+    name,
+    `with page as materialized (
+      select scope, key, data, hashtextextended(substr(scope, length($5) + 1), 0) as seed from (
+        select generation as scope, key, data,
+          sum(pg_column_size(data)) over (order by generation, key rows between unbounded preceding and 1 preceding) as before
+        from views.rows where (generation, key) > ($1, $2) and generation < $3 order by generation, key limit $4
+      ) as next where (before < ${PAGE_BYTES}) is not false
+    )
+    select last.scope, last.key, sums.count::float8, coalesce(sums.sum, 0)::text as sum
+    from (select scope, key from page order by scope desc, key desc limit 1) as last, (${sums}) as sums`,
+  );
+}
+
+export const DIGEST = {
+  rows: digest(
+    'digest-rows',
+    'select count(*), sum(hashtextextended(data::text, hashtextextended(key, seed))) from page',
+  ),
+  entries: digest(
+    'digest-entries',
+    `select count(*), sum(hashtextextended(line.row, seed)) from page, ${LINES} where ${IS_ENTRY}`,
+  ),
+};
 
 /** Works like `PAGE`, but gives only the rows without the term `$5`, and the last row of a full page. */
 export const PAGE_WITHOUT = statement(

@@ -37,7 +37,9 @@ test('a lookup reads a few pages of a large generation, also without statistics'
   await stores[0].saveCatalogue({ view: 'large', version: 1 }, { live: 'large', writable: [], notes: {} }, 0);
   await admin.query(`
     insert into views.rows select 'large', n, '{}', array['all', 'guest=' || n % 5000] from generate_series(1, 20000) n;
-    insert into views.terms select generation, unnest(terms), key from views.rows where generation = 'large'`);
+    insert into views.terms select generation, unnest(terms), key from views.rows where generation = 'large';
+    insert into views.rows
+    select 'large', 'pack' || lpad(n::text, 10, '0'), E'[\\n{}\\n,\\n{}\\n]', '{}' from generate_series(1, 20000) n`);
   await applySessionSettings(admin, SETTINGS);
   const lookups: [sql.Statement, string][] = [
     [sql.READ_TERMS, `'large', 1, '', '', 10, 9000, 'guest=77', '{all}'`],
@@ -48,6 +50,9 @@ test('a lookup reads a few pages of a large generation, also without statistics'
     [sql.SCAN_UP.all, `'large', 1, '', 'all', '9', 'a', 'b', 10, 9000`],
     [sql.SCAN_DOWN.all, `'large', 1, '', 'all', '2', 'a', 'b', 10, 9000`],
     [sql.COUNT_ENTRIES, `'large', 1, '', '{a,guest=77}', '{b,guest=78}', 10`],
+    [sql.READ_ENTRIES, `'large', 1, '', 'pack0000010000', 2, 10, null, 'all', 'pack', 'pacl'`],
+    [sql.READ_ENTRIES, `'large', 1, '', '', 0, 10, 9000, 'guest=77', 'pack', 'pacl'`],
+    [sql.READ_ALL_ENTRIES, `'large', 1, '', '5', 1, 10, 9000`],
     [sql.READ_KEY, `'large', 1, '', '77'`],
     [sql.LOAD, `'large', '{large,large}', '{7,77}', '{}', 9000`],
     [sql.PAGE, `'large', '9', 'large/', 10`],

@@ -6,8 +6,9 @@ import { StandardPool } from '@tradewind/chassis/postgres/pool.ts';
 import type pg from 'pg';
 import type { Known } from '../../fold/changes.ts';
 import type { Kept } from '../../fold/kept-events.ts';
-import type { CommitResult, StoredCatalogue, ViewStore } from '../port.ts';
+import type { Changes, CommitResult, StoredCatalogue, ViewStore } from '../port.ts';
 import { QUERY_TIMEOUT_MS, rethrow, SETTINGS } from './connection.ts';
+import { toEntryArguments } from './entries.ts';
 import { keptEventsIn, toKeptArguments } from './kept-events.ts';
 import { toPublishArguments } from './readable.ts';
 import { scopedReads } from './reads.ts';
@@ -80,17 +81,10 @@ export async function openPostgresViewStore({
     },
     load: async (generation, { keys, streams }, maxBytes) =>
       toKnown(generation, await query(sql.LOAD, [generation, ...toColumnLists(generation, keys), streams, maxBytes])),
-    commit({ view, version, generation, isLive }, { positions, streams, rows, totals = [], kept }) {
-      const place = (each: { key: string }) => ({ ...each, ...toColumns(generation, each.key) });
-      const values = [
-        view,
-        version,
-        generation,
-        isLive,
-        ...[positions, streams, rows.map(place), totals.map(place)].map((each) => JSON.stringify(each)),
-        ...(kept ? toKeptArguments(generation, kept) : []),
-      ];
-      return pool.query({ ...(kept ? sql.COMMIT_KEEPING : sql.COMMIT), values }).then(
+    commit({ view, version, generation, isLive }, changes) {
+      const [statement, rest] = toCommit(generation, changes);
+      const counters = [JSON.stringify(changes.positions), JSON.stringify(changes.streams)];
+      return pool.query({ ...statement, values: [view, version, generation, isLive, ...counters, ...rest] }).then(
         () => 'committed',
         (error: unknown) => REFUSALS[sqlstate(error) ?? ''] ?? rethrow(error),
       );
@@ -119,6 +113,14 @@ export async function openPostgresViewStore({
     ping: () => pool.ping().catch(rethrow),
     close: () => pool.close(),
   };
+}
+
+/** Returns the statement of a commit, and its values after the positions and the streams. */
+function toCommit(generation: string, { rows, totals = [], kept, entries }: Changes): [sql.Statement, unknown[]] {
+  if (entries) return [sql.COMMIT_ENTRIES, toEntryArguments(generation, entries)];
+  const place = (each: { key: string }) => ({ ...each, ...toColumns(generation, each.key) });
+  const values = [JSON.stringify(rows.map(place)), JSON.stringify(totals.map(place))];
+  return kept ? [sql.COMMIT_KEEPING, [...values, ...toKeptArguments(generation, kept)]] : [sql.COMMIT, values];
 }
 
 function toKnown(

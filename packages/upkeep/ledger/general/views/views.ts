@@ -1,12 +1,13 @@
 import { isHistory } from '@tradewind/core/retention/history.ts';
 import { expiryIn } from '@tradewind/core/retention/notice.ts';
 import { databaseName } from '@tradewind/core/services/access.ts';
+import { talliesOf, toTallyFold } from '@tradewind/core/views/appending/tallies.ts';
 import { snapshotInDatabase, snapshotInMemory } from '@tradewind/core/views/audit.ts';
 import { groupOf, isView, type View } from '@tradewind/core/views/declared-view.ts';
 import { intentOf, keysOfIntent } from '@tradewind/core/views/fold/changes.ts';
 import { describeKey } from '@tradewind/core/views/fold/scope.ts';
 import { findExpiredKeys } from '@tradewind/core/views/rebuild/expired-rows.ts';
-import { partitionName, type Snapshot } from '@tradewind/core/views/store/port.ts';
+import { partitionName, type Snapshot, type StoredRow } from '@tradewind/core/views/store/port.ts';
 import type { RecordLocation } from '@tradewind/log/parking/port.ts';
 import type { LogRecord } from '@tradewind/log/port.ts';
 import type { AuditContext, AuditRun, Finding } from '../../audit.ts';
@@ -62,6 +63,8 @@ export function viewsEqualFold(context: AuditContext, onRecord?: () => void): Au
 
 class ViewCheck {
   readonly #service: string;
+  readonly #declared: View;
+  /** The view as it is checked. If it appends, its rows are the tallies of its keys. */
   readonly #view: View;
   readonly #context: AuditContext;
   readonly #onRecord: (() => void) | undefined;
@@ -79,7 +82,8 @@ class ViewCheck {
 
   constructor(service: string, view: View, context: AuditContext, onRecord?: () => void) {
     this.#service = service;
-    this.#view = view;
+    this.#declared = view;
+    this.#view = view.fold.appendsTo === undefined ? view : { ...view, fold: toTallyFold(view.fold) };
     this.#context = context;
     this.#onRecord = onRecord;
     const group = groupOf(service, view);
@@ -108,7 +112,7 @@ class ViewCheck {
     // Counting the rows that differ saves a pass over all of them in the usual case that none does.
     let differing = 0;
     const isBuilt = await this.#inSnapshot(async (snapshot) => {
-      for await (const { key, row } of snapshot.rows()) {
+      for await (const { key, row } of this.#rowsIn(snapshot)) {
         this.#rows.set(key, { round: this.#round, stored: this.#view.fold.blank(row), folded: null });
         differing += 1;
       }
@@ -142,7 +146,7 @@ class ViewCheck {
         if (standing === 'folded') events.add(key, record);
       });
       for await (const keys of dueKeys(this.#rows, KEYS_A_QUERY))
-        for await (const { key, row } of snapshot.rows(keys))
+        for await (const { key, row } of this.#rowsIn(snapshot, keys))
           this.#rows.set(key, { ...this.#inThisRound(this.#rows.get(key)), stored: this.#view.fold.blank(row) });
       return true;
     });
@@ -150,6 +154,11 @@ class ViewCheck {
     if (isRead) await this.#excuseExpired();
     const counts = isRead ? await this.#judge(events, breaches) : undefined;
     return breaches.count === 0 ? counts : undefined;
+  }
+
+  #rowsIn(snapshot: Snapshot, keys?: string[]): AsyncIterable<StoredRow> {
+    const { appendsTo, blank } = this.#declared.fold;
+    return appendsTo === undefined ? snapshot.rows(keys) : talliesOf(snapshot.rows(keys), blank);
   }
 
   /** Returns a row's state in this check. On first use, that starts from the stored row that the last check saw. */
@@ -251,8 +260,8 @@ class ViewCheck {
   async #inSnapshot(read: (snapshot: Snapshot) => Promise<boolean>): Promise<boolean> {
     await this.#readParkingLot();
     const snapshot = await this.#context.open({
-      postgres: (url) => snapshotInDatabase(url(databaseName(this.#service)), this.#view),
-      memory: (memory) => snapshotInMemory(memory, this.#service, this.#view),
+      postgres: (url) => snapshotInDatabase(url(databaseName(this.#service)), this.#declared),
+      memory: (memory) => snapshotInMemory(memory, this.#service, this.#declared),
     });
     if (!snapshot) return false;
     try {
