@@ -23,8 +23,27 @@ export function printView(printer: Printer, part: View): Printed {
   });
   return {
     source: `${weight.declaration}\nconst ${part.name} = view('${name}', ${toSource(options)});`,
-    listed: [part.name, ...routesOf(printer, part)],
+    listed: [part.name, ...routesOf(printer, part), ...printFeed(printer, part)],
   };
+}
+
+/** Beside a view with a filter, prints one that appends the same events. The ledger, rebuilds, expiry and erasure judge it. */
+function printFeed(printer: Printer, part: View): string[] {
+  if (!part.indexes?.includes('by')) return [];
+  const note = hasNote(printer, part) && code('note');
+  const row = { [part.key]: code('z.string()'), customerId: code('z.string()'), mark: code('z.string()'), note };
+  const options = printer.options('view', {
+    from: [...new Set(part.sources.map((source) => printer.contractOf(source.part)))].map(code),
+    row: code(`z.object(${toSource(row)})`),
+    key: part.key,
+    appends: true,
+    sql: false,
+    expiresWith: printer.design.retention && expiryOf(printer, part),
+    on: Object.fromEntries(
+      part.sources.map((source) => [printer.nameOf('Did', source.part), code('(_, data) => data')]),
+    ),
+  });
+  return [`view('${part.name}feed', ${toSource(options)})`];
 }
 
 /** A row of a thing may have the events of two customers, so it keeps no personal value. */
