@@ -15,8 +15,7 @@ function argumentsWith(limit: string, options = ''): string {
 test.each([
   [256, 6],
   [512, 16],
-  [1_024, 32],
-  [16_384, 32],
+  [16_384, 16],
 ])('a process with %i MB has a semi-space of %i MB', (megabytes, semiSpace) => {
   expect(argumentsWith(String(megabytes * 2 ** 20))).toBe(`--max-semi-space-size=${semiSpace} main.ts`);
 });
@@ -24,7 +23,7 @@ test.each([
 test.each(['max', '9223372036854771712', ''])(
   'the limit "%s" leaves the choice to the size of the machine',
   (limit) => {
-    expect(argumentsWith(limit)).toMatch(/^--max-semi-space-size=(6|16|32) main.ts$/);
+    expect(argumentsWith(limit)).toMatch(/^--max-semi-space-size=(6|16) main.ts$/);
   },
 );
 
