@@ -1,4 +1,5 @@
 import { asRecord } from '@tradewind/messages/as-record.ts';
+import { HintedWaiters } from '@tradewind/chassis/hints/waiters.ts';
 import { unlessThrown } from '@tradewind/chassis/unless-thrown.ts';
 import { z } from 'zod';
 import type { TrackedSource } from '../../http/runtime/live/change-source.ts';
@@ -45,7 +46,8 @@ export function writesChannel(service: string): string {
 
 /** Tells what has changed in a service's tables. In a simulation, which runs no SQL, nothing ever does. */
 export function changesOfTables(tables: Tables, context: PartContext): TrackedSource {
-  const { contract, parts } = context;
+  const { contract, parts, runtime, wakeup } = context;
+  const waiters = wakeup && new HintedWaiters(contract.service, runtime.clock, wakeup);
   const folded = parts.filter(isProjection).map((each) => commitsChannel(`${contract.service}.${storedNameOf(each)}`));
   return {
     name: TABLES,
@@ -54,7 +56,10 @@ export function changesOfTables(tables: Tables, context: PartContext): TrackedSo
       if (!store) return { cursor: '-', names: [], channels: [] };
       const since = cursor === undefined ? undefined : decode(cursor);
       const { position, slots } = await store.readChanges(since);
-      const names = since && slots && [...slots.map(slotName), ...foldedSince(since, position)];
+      const projections = since ? foldedSince(since, position) : [];
+      // An open stream asks after each commit of a projection, and waits for the next.
+      if (projections.length > 0) waiters?.announce();
+      const names = since && slots && [...slots.map(slotName), ...projections];
       return {
         cursor: Buffer.from(JSON.stringify(position)).toString('base64url'),
         names: names?.length ? [ANY_WRITE, ...names] : names,

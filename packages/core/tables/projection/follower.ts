@@ -70,6 +70,7 @@ export class Follower implements ReadModelWriter {
         group: parking.group,
         topics: [...projection.topics],
         gatherMs: GATHER_MS,
+        waiters: this.#running.arrivals.waiters,
         loadPosition: async (topic, partition) => {
           const { positions, phase } = (await this.#readState()).state;
           const ends = phase.type === 'filling' ? phase.ends : [];

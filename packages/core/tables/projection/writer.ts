@@ -7,6 +7,7 @@ import { isHistory, type Expiries } from '../../retention/history.ts';
 import { viewErrors } from '../../views/errors.ts';
 import { BUILT_WITHOUT, warnOfGaps, wouldLackEvents } from '../../views/life-cycle/lost-events.ts';
 import { positionIn } from '../../views/life-cycle/positions.ts';
+import type { Arrivals } from '../../views/reading/arrivals.ts';
 import type { Position } from '../../views/store/port.ts';
 import type { TableTransaction } from '../port.ts';
 import { foldEvents, orderKey, type Folded, type Folding } from './fold.ts';
@@ -18,6 +19,7 @@ export interface RunningProjection extends Folding {
   log: Log;
   expiries?: Expiries | undefined;
   parking: Parking;
+  arrivals: Arrivals;
   runtime: ServiceRuntime;
   onFolded(folded: Folded): void;
 }
