@@ -16,6 +16,8 @@ import { createWorkload, type Workload } from './workload.ts';
 const PRODUCTS = 1_000;
 const CUSTOMERS = 500;
 const WINDOW = 80;
+/** At its own pace, the workload has 139 orders a second. At this speed, only the platform limits the demo. */
+const SPEED = 20;
 const SETTLE_WITHIN_MS = 120_000;
 /** How long the ledger may take to settle, since read models can be a moment behind the sagas. */
 const LEDGER_SETTLES_WITHIN_MS = 60_000;
@@ -107,6 +109,7 @@ async function playWorkload({
     client,
     run,
     window: WINDOW,
+    speed: SPEED,
     settled,
     acknowledged: (id) => acknowledged.add(id),
     progress: show,

@@ -7,8 +7,10 @@ export interface PlayOptions {
   client: RetryingClient;
   /** Name of this run: part of its order ids and keys. */
   run: string;
-  /** The most orders that are placed and not settled. Above that, the generator waits. */
+  /** The most orders that are sent and not settled. Above that, the generator waits. */
   window: number;
+  /** How many times faster than their gaps say the steps are played. Default 1. */
+  speed?: number;
   /** Counts this run's orders whose saga has ended. */
   settled(): Promise<number>;
   /** Called for each order that is acknowledged with a 202. */
@@ -33,7 +35,7 @@ export async function play(steps: Iterable<WorkloadStep>, options: PlayOptions):
   const underWay = new Set<Promise<void>>();
   let failure: Error | undefined;
   for (const step of steps) {
-    await pace(step.gapMs);
+    await pace(step);
     if (failure) break;
     const work = (step.type === 'place' ? place(step.order, options, played) : restock(step, options, played))
       .catch((error: unknown) => {
@@ -48,8 +50,9 @@ export async function play(steps: Iterable<WorkloadStep>, options: PlayOptions):
 }
 
 /** Keeps the gaps between steps, and waits while too many orders are unsettled. */
-function createPacer({ window, settled: ask, progress }: PlayOptions, played: PlayStatistics) {
+function createPacer({ window, speed = 1, settled: ask, progress }: PlayOptions, played: PlayStatistics) {
   let due = Date.now();
+  let sent = 0;
   let settled = 0;
   let asked = 0;
   const look = async () => {
@@ -57,15 +60,16 @@ function createPacer({ window, settled: ask, progress }: PlayOptions, played: Pl
     settled = await ask().catch(() => settled);
     progress({ placed: played.acknowledged, settled });
   };
-  return async (gapMs: number) => {
-    due = Math.max(due + gapMs, Date.now() - 50);
+  return async ({ type, gapMs }: WorkloadStep) => {
+    due = Math.max(due + gapMs / speed, Date.now() - 50);
     const waitMs = due - Date.now();
     if (waitMs > 0) await sleep(waitMs);
     if (Date.now() - asked > 200) await look();
-    while (played.acknowledged - settled >= window) {
+    while (sent - settled >= window) {
       await sleep(60);
       await look();
     }
+    if (type === 'place') sent += 1;
   };
 }
 
