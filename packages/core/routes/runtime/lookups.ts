@@ -18,7 +18,7 @@ import { isolate } from '../../state/isolation.ts';
 import { storeOf } from '../../tables/definition.ts';
 import type { Query } from '../../tables/query/definition.ts';
 import { snapshotFor } from '../../tables/query/snapshot.ts';
-import { isView, type ReadOptions, type ViewReader } from '../../views/declared-view.ts';
+import { isView, type ReadOptions, type View, type ViewReader } from '../../views/declared-view.ts';
 import { DEFAULT_PAGE_SIZE } from '../../views/reading/paging.ts';
 import { refuseQuery, restrict } from '../../views/reading/routes.ts';
 import type { AggregateReader, Lookups, OwnRoute, QueryReader, Usable } from '../own-route-types.ts';
@@ -83,11 +83,16 @@ export function withRequestLogger<Given extends object>(
 /** Waits until each view and query that a route uses shows the writes of `after`. */
 export async function awaitReadModels(own: OwnRoute, context: PartContext, options: ReadOptions): Promise<void> {
   for (const used of own.uses) {
-    // No row has the empty key, so this lookup only waits.
-    if (isView(used)) await context.use(used).get('', options);
+    if (isView(used)) await awaitView(used, context.use(used), options);
     if (used.kind !== 'query' || !storeOf(context, (used as Query).tables)) continue;
     for (const each of (used as Query).projections) await context.use(each).awaitWrites(options);
   }
+}
+
+/** No row or entry has the empty key, so this lookup only waits. */
+async function awaitView({ fold: { appendsTo } }: View, reader: ViewReader, options: ReadOptions): Promise<void> {
+  if (appendsTo === undefined) await reader.get('', options);
+  else await reader.list({ ...options, where: { [appendsTo]: '' } });
 }
 
 /** Returns the lookups of a declared part; undefined for a part whose value the route gets as it is. */
