@@ -231,6 +231,19 @@ describe('a view', () => {
     .when(cars.Held(mine), { from: cars })
     .when(seats.Held(mine), { from: seats });
 
+  test('a handler of a view that appends gets no row, and the newest entry is checked', () => {
+    const trail = view('trail', {
+      from: [seats],
+      row: z.object({ tripId: z.string(), isFirst: z.boolean() }),
+      key: 'tripId',
+      appends: true,
+      on: { Held: (row, { tripId }) => ({ tripId, isFirst: row === undefined }), Released: () => undefined },
+    });
+    const twice = given(trail, seats.Held(mine), seats.Held(mine));
+    twice.thenRow('t1', { tripId: 't1', isFirst: true });
+    twice.when(seats.Released(mine)).thenRow('t1', { tripId: 't1', isFirst: true });
+  });
+
   test('events make, change and delete the row with their key', () => {
     both.thenRow('t1', { tripId: 't1', has: ['car', 'seat'] }).thenRow('t2', undefined);
     both.when(seats.Released(mine)).thenRow('t1', undefined);

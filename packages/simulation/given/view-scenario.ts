@@ -1,4 +1,5 @@
 import type { View } from '@tradewind/core/views/declared-view.ts';
+import type { Step } from '@tradewind/core/views/fold/step.ts';
 import { encode } from '@tradewind/messages/codec.ts';
 import type { Contract, Named } from '@tradewind/messages/contract.ts';
 import { show, Story } from './story.ts';
@@ -36,8 +37,14 @@ export class ViewScenario<Row = unknown> {
       ...encode(known.definition, parsed.data, { ...ATTRIBUTES, now: BEGINNING }),
       subject: 'test',
     });
-    const rows = step ? new Map(this.#rows).set(step.key, step.apply(this.#rows.get(step.key))) : this.#rows;
+    const rows = step ? new Map(this.#rows).set(step.key, this.#rowAfter(step)) : this.#rows;
     return new ViewScenario(this.#view, this.#story.with('when', [show(parsed)]), rows);
+  }
+
+  /** In a view that appends, a handler gets no row, and the newest entry of a key stands for its row. */
+  #rowAfter(step: Step): string | undefined {
+    const before = this.#rows.get(step.key);
+    return this.#view.fold.appendsTo === undefined ? step.apply(before) : (step.apply(undefined) ?? before);
   }
 
   /** Asserts that the row with this key equals `expected`. `undefined` asserts that there is no such row. */

@@ -2,8 +2,9 @@ import { isAggregate } from '@tradewind/core/aggregates/aggregate.ts';
 import { storedNameOf } from '@tradewind/core/parts/stored-names.ts';
 import { foldOf } from '@tradewind/core/state/fold.ts';
 import type { System } from '@tradewind/core/systems/system.ts';
-import { isView } from '@tradewind/core/views/declared-view.ts';
+import { isView, type View } from '@tradewind/core/views/declared-view.ts';
 import { describeKey } from '@tradewind/core/views/fold/scope.ts';
+import type { Step } from '@tradewind/core/views/fold/step.ts';
 import { Decoder, parseWireType } from '@tradewind/messages/codec.ts';
 import { nameOf } from '@tradewind/messages/contract.ts';
 import { refuseDeclaration } from '@tradewind/messages/declaration-error.ts';
@@ -61,7 +62,8 @@ interface Options {
  * @throws CodedError `declaration-invalid` if that takes too much memory
  */
 export async function compareFolds({ versions, data, findings, sample = new Sample(undefined), onProgress }: Options) {
-  const [olds, news] = [foldingsOf(versions.old, sample), foldingsOf(versions.new, sample)];
+  const olds = foldingsOf(versions.old, versions.new, sample);
+  const news = foldingsOf(versions.new, versions.new, sample);
   const named = [...olds, ...news];
   const all = named.map(([, each]) => each);
   let events = 0;
@@ -112,8 +114,11 @@ interface Update {
   applyTo(values: Folding['values']): void;
 }
 
-/** Returns a system's aggregates and views, by the names under which they are stored. */
-function foldingsOf({ services }: System, sample: Sample): Map<string, Folding> {
+/**
+ * Returns a system's aggregates and views, by the names under which they are stored.
+ * @param next the new version of the system.
+ */
+function foldingsOf({ services }: System, next: System, sample: Sample): Map<string, Folding> {
   const foldings = new Map<string, Folding>();
   const add = (
     stored: string,
@@ -150,24 +155,48 @@ function foldingsOf({ services }: System, sample: Sample): Map<string, Folding> 
         },
       );
     }
-    for (const {
-      name,
-      storedAs,
-      version,
-      fold: { withoutKeys },
-    } of parts.filter(isView))
+    for (const view of parts.filter(isView)) {
+      const { name, storedAs, version } = view;
+      const updateOf = hasEntries(view, findView(next, owner, storedAs)) ? updateOfEntry : updateOfRow;
       add(`${owner}.${storedAs}`, { noun: 'view', subject: `the view ${owner}.${name}`, version }, (service, event) => {
+        const { withoutKeys } = view.fold;
         const step = withoutKeys.topics.includes(topicOf(service)) ? withoutKeys.stepOf(event) : undefined;
-        if (!step) return undefined;
-        const applyTo: Update['applyTo'] = (rows) => {
-          const row = step.apply(rows.get(step.key) as string | undefined);
-          if (row === undefined) rows.delete(step.key);
-          else rows.set(step.key, row);
-        };
-        return { id: step.key, applyTo };
+        return step && updateOf(step, service, event);
       });
+    }
   }
   return foldings;
+}
+
+function findView({ services }: System, service: string, storedAs: string): View | undefined {
+  const views = services.find(({ name }) => name === service)?.parts.filter(isView);
+  return views?.find((view) => view.storedAs === storedAs);
+}
+
+/** Whether a view appends, or has a row for each event that the new version will read as an entry. */
+function hasEntries({ fold, version, keyField, by }: View, next: View | undefined): boolean {
+  if (fold.appendsTo !== undefined) return true;
+  const field = next?.version === version ? next.fold.appendsTo : undefined;
+  return field !== undefined && field !== keyField && by.includes(field);
+}
+
+function updateOfRow(step: Step): Update {
+  const applyTo: Update['applyTo'] = (rows) => {
+    const row = step.apply(rows.get(step.key) as string | undefined);
+    if (row === undefined) rows.delete(step.key);
+    else rows.set(step.key, row);
+  };
+  return { id: step.key, applyTo };
+}
+
+/** A key has many entries, so each entry is compared under the name of its event. */
+function updateOfEntry(step: Step, service: string, event: Envelope): Update {
+  const id = `${service}/${event.subject}/${event.streamversion ?? event.id}`;
+  const applyTo: Update['applyTo'] = (entries) => {
+    const entry = step.apply(undefined);
+    if (entry !== undefined) entries.set(id, entry);
+  };
+  return { id, applyTo };
 }
 
 function noteMissing({ noun, subject, values }: Folding, findings: Findings): void {

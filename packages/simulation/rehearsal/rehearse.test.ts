@@ -31,6 +31,7 @@ async function findingsOf(next: ReturnType<typeof innWith>, old = innWith(({ nam
   const stored = Object.entries({ ada: 'Ada Lovelace', bob: { $sealed: 'c2VjcmV0' } }).map(([guestId, name]) => ({
     type: 'tradewind.guests.registered.v1',
     subject: `guest-${guestId}`,
+    streamversion: 1,
     data: { guestId, name, nights: 2 },
   }));
   const store = { events: () => stored, timers: () => [] } as never;
@@ -75,6 +76,47 @@ test('a field that a state gains or loses is a note', async () => {
     { level: 'note', what: 'the field nights is removed' },
     { level: 'note', what: 'the field isNew is added' },
   ]);
+});
+
+const stay = guest.omit({ name: true }).extend({ counted: z.int() });
+const innWithView = (part: Part<unknown, never>) => innWith(() => ({}), 'guest', [part]);
+const innThatAppends = (nightsOf: (guestId: string) => number) =>
+  innWithView(
+    view('stays', {
+      from: [guests],
+      row: stay,
+      key: 'nights',
+      appends: true,
+      on: { Registered: (_, { guestId, nights }) => ({ guestId, nights, counted: nightsOf(guestId) }) },
+    }),
+  );
+
+test('each entry of a view that appends is compared, and not only the last of its key', async () => {
+  const next = innThatAppends((guestId) => (guestId === 'ada' ? 3 : 2));
+  expect(
+    await findingsOf(
+      next,
+      innThatAppends(() => 2),
+    ),
+  ).toMatchObject([
+    { level: 'difference', what: 'counted has another value', count: 1, examples: [{ id: 'guests/guest-ada/1' }] },
+  ]);
+});
+
+test('a view with a row for each event does not differ once it appends the same entries', async () => {
+  const old = view('stays', {
+    from: [guests],
+    row: stay,
+    key: (_, { stream, version }) => `${stream}:${version}`,
+    by: ['nights'],
+    on: { Registered: (_, { guestId, nights }) => ({ guestId, nights, counted: 2 }) },
+  });
+  expect(
+    await findingsOf(
+      innThatAppends(() => 2),
+      innWithView(old),
+    ),
+  ).toEqual([]);
 });
 
 const words = (count: number) => 'lorem ipsum '.repeat(count);
