@@ -21,6 +21,7 @@ export const SLOW = [
   'packages/core/tenants/leaving',
   'packages/core/tenants/long-history',
   'packages/core/tenants/removed-parts',
+  'packages/core/views/appending/served',
   'packages/core/views/live',
   'packages/core/workers/limits',
   'packages/event-store/postgres/one-database',

@@ -89,11 +89,15 @@ export function refuseRule({ path, allow }: RouteSpec): void {
   if (allow) refuseDeclaration(`GET ${path} reads many rows, so it can have no rule: use owner or roles`);
 }
 
-function checkList({ name, by }: View, spec: RouteSpec): void {
+function checkList({ name, by, fold }: View, spec: RouteSpec): void {
   const { path, owner } = spec;
   refuseRule(spec);
-  if (owner !== undefined && !by.includes(owner))
-    refuseDeclaration(`GET ${path} lists by its owner ${owner}: add that field to "by" of the view ${name}`);
+  if (owner === undefined || by.includes(owner)) return;
+  const cure =
+    fold.appendsTo === undefined
+      ? `add that field to "by" of the view ${name}`
+      : `the view ${name} appends, so only its key ${fold.appendsTo} can be the owner`;
+  refuseDeclaration(`GET ${path} lists by its owner ${owner}: ${cure}`);
 }
 
 /** Returns the schema of one group of a view's totals. */

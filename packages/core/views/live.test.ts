@@ -32,6 +32,13 @@ const cards = view('cards', {
   totals: { perHolder: { by: ['holder'] } },
   on: { Written: (_, written) => written, Dropped: () => undefined },
 });
+const feed = view('feed', {
+  from: [board],
+  row: card,
+  key: 'holder',
+  appends: true,
+  on: { Written: (_, written) => written },
+});
 const timer = saga(board, 'timer', { input: z.object({ timerId: id }), id: 'timerId' }).wait('5s');
 const declared = service(board, [
   post('/cards', board.Write),
@@ -41,6 +48,7 @@ const declared = service(board, [
   get('/counts', cards.totals.perHolder, { owner: 'holder' }),
   get('/cards/{cardId}', cards, { owner: 'holder', shows: 'all' }),
   get('/cards/{cardId}/state', stored),
+  get('/feed', feed, { owner: 'holder', shows: 'all' }),
   get('/timers/{timerId}', timer),
 ]);
 const manifest = manifestOf(assembleSystem(system('office', { services: [declared] }), [declared]));
@@ -138,6 +146,23 @@ test('a list shows the rows that enter it, change and leave it, and only those o
   expect(textsOf(ada.answers())).toEqual([[], ['one'], ['two'], []]);
   expect(textsOf(bob.answers())).toEqual([[], ['three']]);
   expect(textsOf(all.answers())).toEqual([[], ['one'], ['two'], ['three']]);
+});
+
+test('the entries of a view that appends are sent as they arrive, also after a rebuild, and only to their owner', async () => {
+  const [ada, bob] = [await watch('/feed', 'customer:ada'), await watch('/feed', 'customer:bob')];
+  const all = await watch('/feed');
+  await write('c1', 'ada', 'one');
+  await pass();
+  await write('c1', 'bob', 'two');
+  await pass();
+  await bed.request(replicas[0]!, 'POST /views/board.feed/rebuild');
+  await pass(10_000);
+  expect((await bed.request(replicas[0]!, 'GET /views/board.feed/rebuild')).body).toMatchObject({ state: 'done' });
+  await write('c1', 'ada', 'three');
+  await pass();
+  expect(textsOf(ada.answers())).toEqual([[], ['one'], ['one', 'three']]);
+  expect(textsOf(bob.answers())).toEqual([[], ['two']]);
+  expect(textsOf(all.answers())).toEqual([[], ['one'], ['one', 'two'], ['one', 'three', 'two']]);
 });
 
 test('a sorted list, a search and totals are sent as they change', async () => {

@@ -158,5 +158,6 @@ test.each<[() => unknown, string]>([
   [() => view('v', { ...base, key: () => 'all', on }), 'its key must be the name of a field'],
   [() => view('v', { ...base, sort: ['cents'], on }), 'can have no "sort"'],
   [() => view('v', { ...base, sql: true, on }), 'can have no "sql"'],
+  [() => get('/charges', charges, { owner: 'cents' }), 'appends, so only its key bookingId can be the owner'],
   [() => get('/charges/{id}', charges), 'is read by bookingId alone'],
 ])('refusal %#', (declare, line) => expect(declare).toThrow(line));

@@ -1,5 +1,5 @@
 import { scopedKey, splitKey } from '../fold/scope.ts';
-import { termOf } from '../fold/terms.ts';
+import { isFieldValue, termOf } from '../fold/terms.ts';
 import type { EntryChanges, Snapshot, StoredRow } from '../store/port.ts';
 import type { Appended } from './batch-entries.ts';
 
@@ -29,6 +29,13 @@ export async function* entriesByKey(field: string, snapshot: Snapshot, keys?: st
     if (term !== last.term) last = { term, key: scopedKey(splitKey(term).tenant, valueOf(row, field)) };
     yield { key: last.key, row };
   }
+}
+
+/** Returns the key of an entry that is stored under a term. It needs no declaration, which a removed view lacks. */
+export function keyOfEntry(term: string, entry: string): string {
+  const fields = Object.entries(JSON.parse(entry) as Record<string, unknown>);
+  for (const [field, value] of fields) if (isFieldValue(value) && termOf(field, value) === term) return String(value);
+  return term;
 }
 
 function valueOf(row: string, field: string): string {

@@ -87,7 +87,10 @@ function listRoute(declared: View, spec: RouteSpec, reader: ViewReader, personal
       const read = async (within: NonNullable<typeof where>) => {
         if (!personal || typeof key !== 'string') return reader.list({ ...options, where: within }).catch(refuseQuery);
         const { appendsTo } = view.fold;
-        if (appendsTo !== undefined) return reader.list({ ...options, where: { ...within, [appendsTo]: key } });
+        if (appendsTo !== undefined) {
+          const isExcluded = String(within[appendsTo] ?? key) !== key;
+          return isExcluded ? { items: [] } : reader.list({ ...options, where: { [appendsTo]: key } });
+        }
         const row = await reader.get(key, { where: within, after, deadline, wait: options.wait });
         return { items: row ? [row] : [] };
       };

@@ -6,6 +6,7 @@ import { PersonalMessages } from '@tradewind/core/privacy/personal-messages.ts';
 import { openUnmarked } from '@tradewind/core/privacy/unmarked-values.ts';
 import { taskTopologyOf } from '@tradewind/core/services/access.ts';
 import { TENANT } from '@tradewind/core/tables/postgres/tenants/row-security.ts';
+import { keyOfEntry } from '@tradewind/core/views/appending/terms.ts';
 import { termOfPack, unpack } from '@tradewind/core/views/store/packs.ts';
 import type { StoredRow } from '@tradewind/core/views/store/port.ts';
 import { isView } from '@tradewind/core/views/declared-view.ts';
@@ -121,9 +122,7 @@ async function* readViews(reading: Reading): AsyncIterable<Page> {
   const query = `select key, data::text as row from ${schemaNamed(url, 'views')}.rows where generation = $1 order by key`;
   for (const { view, live, fields } of await listViews(reading))
     for await (const stored of inPages(from.rows<StoredRow>(query, [live + suffixOf(owns.stored)]))) {
-      const page = stored.flatMap((each) =>
-        unpack(each.row).map((row) => ({ key: termOfPack(each) ?? each.key, row })),
-      );
+      const page = stored.flatMap(toExportedRows);
       const sealed = page.map(({ row }) => row);
       const opened = await inTenant(owns.stored, () => personal.rows('open', fields, sealed));
       const rows = await openRest(opened.map((row): unknown => JSON.parse(row)));
@@ -132,6 +131,12 @@ async function* readViews(reading: Reading): AsyncIterable<Page> {
         lines: rows.map((row, at) => JSON.stringify({ kind: 'view', service, view, key: page[at]?.key, row })),
       };
     }
+}
+
+/** A pack is exported as its entries, each with the value of the view's `key`. */
+function toExportedRows(stored: StoredRow): StoredRow[] {
+  const term = termOfPack(stored);
+  return term === undefined ? [stored] : unpack(stored.row).map((row) => ({ key: keyOfEntry(term, row), row }));
 }
 
 async function listViews({ from, url, declared: { name: service, parts } }: Reading) {
