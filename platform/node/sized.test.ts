@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { execFileSync } from 'node:child_process';
-import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 
@@ -29,4 +29,16 @@ test.each(['max', '9223372036854771712', ''])(
 
 test('the choice of NODE_OPTIONS stays', () => {
   expect(argumentsWith(String(2 ** 30), '--max-semi-space-size=2')).toBe('main.ts');
+});
+
+test("the entry point of a project's image passes on variables with a dot or a hyphen in their names", () => {
+  const root = path.resolve(import.meta.dirname, '../..');
+  const recipe = readFileSync(path.join(root, 'platform/deploy/templates/Dockerfile.template'), 'utf8');
+  const entryPoint = recipe.split('\n').findLast((line) => line.startsWith('ENTRYPOINT ')) ?? '';
+  const words = JSON.parse(entryPoint.replace('ENTRYPOINT ', '')) as string[];
+  const [program = '', ...args] = words.map((word) => word.replace('/app/.toolkit', root));
+  const variables = { 'bank.url': 'https://bank.example', 'BANK-KEY': 'key' };
+  const env = { PATH: `${path.dirname(process.execPath)}:${process.env['PATH']}`, ...variables };
+  const printed = execFileSync(program, [...args, '--print', 'JSON.stringify(process.env)'], { env, encoding: 'utf8' });
+  expect(JSON.parse(printed)).toMatchObject(variables);
 });
